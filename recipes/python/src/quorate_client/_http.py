@@ -12,7 +12,7 @@ from typing import Any
 import aiohttp
 
 from ._safe_time import SafeTime
-from ._errors import OutcomeUnknownError, RefusedError, UnavailableError, log
+from ._errors import OutcomeUnknownError, RefusedError, UnavailableError, has_code, log
 from ._settings import Credentials
 
 Json = dict[str, Any]
@@ -24,6 +24,7 @@ _REQUESTS = 16
 _OPENING = 4
 _COPY_INTERVAL = 0.5
 _RECENT = 0.5
+_UNTIL_UPGRADE = 60
 
 
 @dataclass(frozen=True)
@@ -64,6 +65,19 @@ class Http:
         # The keys of these two tell renewals from other requests.
         self._opening: dict[tuple[int, bool], asyncio.Semaphore] = defaultdict(lambda: asyncio.Semaphore(_OPENING))
         self._next_copy = {True: 0.0, False: 0.0}
+        self._is_older_until = 0.0
+
+    @property
+    def has_older_server(self) -> bool:
+        """Whether a server has lately refused a field that only saves time."""
+        return monotonic() < self._is_older_until
+
+    def is_refused_as_unknown(self, error: BaseException, *fields: str) -> bool:
+        """Returns whether an error says that an older server does not know one of these fields."""
+        if not has_code(error, "invalid-request") or not any(str(error).endswith(f"found '{it}'.") for it in fields):
+            return False
+        self._is_older_until = monotonic() + _UNTIL_UPGRADE
+        return True
 
     def fit_to(self, ttl: float) -> None:
         """Leaves a silent server early enough to save a lease with this time to live."""

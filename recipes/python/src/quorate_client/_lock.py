@@ -13,17 +13,20 @@ from time import monotonic
 from typing import Any, ParamSpec, TypeVar
 
 from ._errors import GrantLostError, LockTimeoutError, OutcomeUnknownError, UnavailableError, describe, has_code, log
-from ._http import Answer
+from ._http import Answer, Json
 from ._lease import Lease
-from ._loop import Interrupted, promise, refuse_event_loop
+from ._local_queue import LocalQueue
+from ._loop import Interrupted, LateTask, promise, refuse_event_loop
 from ._runtime import Activity, Runtime
 from ._safe_time import LOOK_INTERVAL, SafeTime
+from ._turn import TOKENS_MAX, Turn
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
 _LONGEST_WAIT = 7 * 24 * 3600
 _GRACE = 2  # Seconds after a timeout in which the servers can still answer.
+_SHORT_GRANT = 0.02  # Seconds in which a grant needs no task for its renewals.
 _ENDED = ("grant-lost", "lease-ended")
 
 # The grants whose blocks enclose the running code. Tasks and `Grant.to_thread` inherit them.
@@ -44,21 +47,18 @@ class Grant:
     fencing_token: int
     """Is higher than the token of every earlier holder. Send it with each write."""
 
-    guard: dict[str, str]
-    """Fences a write that you send to Quorate's HTTP API."""
-
     recalled: bool
     """Whether another client has asked for the release."""
 
-    def __init__(self, request: "Request", lease: Lease, answer: Answer) -> None:
+    def __init__(self, request: "Request", turn: Turn) -> None:
         self._namespace = request.runtime.namespace or "/"
-        self._lease, self._answer = lease, answer
+        self._lease, self._answer = turn.lease, (answer := turn.answer)
         self.path = answer.body["path"].removeprefix(request.runtime.namespace)
-        self.fencing_token = int(answer.body["fencingToken"])
-        self.guard = {name: answer.body[name] for name in ("znode", "fencingToken")}
+        self.fencing_token = turn.next_token()
         self._request = request
         self._pid = os.getpid()
         self._is_released = self._is_fenced = self._has_reported_loss = False
+        self._is_guarded = self._has_passed_on = False
         self._kept_until = 0.0
         self._outer: list[Grant] = []
         self._is_of_block = False
@@ -71,6 +71,15 @@ class Grant:
         self._loss: Future[str] = promise()
         self._stop: Future[None] = promise()
         self._extend(answer)
+
+    @property
+    def guard(self) -> dict[str, str]:
+        """Fences a write that you send to Quorate's HTTP API."""
+        # The servers check only the znode, so it must be gone before the next grant begins. This method and
+        # `_pass_on` each set their flag before they read the other, so one of them sees both.
+        self._is_guarded = True
+        znode = self._answer.body["znode"] + ("/released" if self._has_passed_on else "")
+        return {"znode": znode, "fencingToken": self._answer.body["fencingToken"]}
 
     def remaining(self) -> float:
         """Returns the seconds in which nobody else can get the grant. Raises `GrantLostError` if there are none."""
@@ -141,6 +150,13 @@ class Grant:
             self._kept_until = self._safe_until.monotonic
         self._is_released = True
 
+    def _pass_on(self) -> bool:
+        """Returns whether the next grant may use the same znode, because nothing can act under this one any more."""
+        if not self._is_released or self._calls or self._kept_until or self._stop.done():
+            return False
+        self._has_passed_on = True
+        return not self._is_guarded
+
     # A block that raises GrantLostError commits no fenced transaction, neither before nor later. The next two methods
     # can run on two threads. Each sets its flag before it reads the other, so one of them sees both.
 
@@ -166,7 +182,7 @@ class Grant:
         if may_suspend:
             with contextlib.suppress(Exception):
                 await asyncio.wrap_future(answer)
-        return not answer.exception()
+        return not answer.exception() and not self._has_passed_on
 
     def _pass_fence(self) -> None:
         blocks = [self, *self._outer, *enclosing()]
@@ -209,6 +225,10 @@ def _loss_in(error: BaseException | None) -> GrantLostError | None:
     return error if isinstance(error, GrantLostError) else None
 
 
+def _held(lease: Lease, granted: Answer) -> Json:
+    return {"path": granted.body["path"], "fencingToken": granted.body["fencingToken"], "lease": lease.id}
+
+
 @dataclass(frozen=True)
 class Request:
     """The protocol of locks and elections: queue in this process, queue at the servers, renew, release."""
@@ -233,58 +253,85 @@ class Request:
     @contextlib.asynccontextmanager
     async def hold(self) -> AsyncIterator[Grant]:
         end, deadline = monotonic() + self.timeout, monotonic() + self.patience
-        queue = self.runtime.queues.setdefault(self.place, asyncio.Lock())
+        queue: LocalQueue[Turn] = self.runtime.queues.setdefault(self.place, LocalQueue())
+        turn, passed = await self._enter(queue), None
         try:
-            async with asyncio.timeout(self.timeout):
-                await queue.acquire()
-        except TimeoutError:
-            raise LockTimeoutError(f"This process still held or awaited {self.place} after {self.timeout} s.") from None
-        try:
-            lease, answer = await self._acquire(end, deadline)
-            grant = Grant(self, lease, answer)
-            renewals = asyncio.create_task(self._keep(lease, answer, grant))
+            turn = turn or await self._acquire(queue, end, deadline)
+            grant = Grant(self, turn)
+            renewals = LateTask(_SHORT_GRANT, lambda: self._keep(grant._lease, grant._answer, grant))
             try:
                 yield grant
             finally:
-                grant._outlasts_client = grant._is_in_block() and not grant._problem()
-                grant._lose("The client was closed.")
-                finish = self.runtime.outlast if grant._outlasts_client else self.runtime.clean_up
-                if grant._outlasts_client and (calls := list(grant._calls)):  # close waits for these
-                    self.runtime.clean_up(asyncio.wait([asyncio.wrap_future(each) for each in calls]))
-                released = finish(self._release(lease, grant, renewals))
-                if not grant._calls and not grant._loss.done():
-                    await asyncio.wait([released])
+                if turn.can_continue() and queue.next_accepts() and grant._pass_on():
+                    renewals.cancel()
+                    passed = turn
+                else:
+                    queue.appetite = min(TOKENS_MAX, 2 * turn.grants)
+                    await self._end_turn(turn.lease, grant, renewals)
         finally:
-            queue.release()
+            queue.leave(passed)
+
+    async def _enter(self, queue: LocalQueue[Turn]) -> Turn | None:
+        """Waits for the earlier requests of this process. Returns the turn of the previous one if it continues."""
+        entry = queue.enter(self.kind == "locks")
+        try:
+            async with asyncio.timeout(self.timeout if self.timeout < math.inf else None):
+                return await entry
+        except BaseException as error:
+            if unused := queue.abandon(entry):
+                unused.lease.revoke()
+            if isinstance(error, TimeoutError):
+                problem = f"This process still held or awaited {self.place} after {self.timeout} s."
+                raise LockTimeoutError(problem) from None
+            raise
+
+    async def _end_turn(self, lease: Lease, grant: Grant, renewals: LateTask) -> None:
+        grant._outlasts_client = grant._is_in_block() and not grant._problem()
+        grant._lose("The client was closed.")
+        finish = self.runtime.outlast if grant._outlasts_client else self.runtime.clean_up
+        if grant._outlasts_client and (calls := list(grant._calls)):  # close waits for these
+            self.runtime.clean_up(asyncio.wait([asyncio.wrap_future(each) for each in calls]))
+        released = finish(self._release(lease, grant, renewals))
+        if not grant._calls and not grant._loss.done():
+            await asyncio.wait([released])
+
+    def _saves_time(self) -> bool:
+        """Returns whether this request can use turns and keep its lease."""
+        return self.kind == "locks" and not self.runtime.http.has_older_server
 
     def _time_to_answer(self, deadline: float) -> float:
         return min(self.runtime.timeout, deadline - monotonic())
 
-    async def _acquire(self, end: float, deadline: float) -> tuple[Lease, Answer]:
+    async def _acquire(self, queue: LocalQueue[Turn], end: float, deadline: float) -> Turn:
         while True:
-            lease = await Lease.create(self.runtime, deadline)
+            lease = self.runtime.spares.take() or await Lease.create(self.runtime, deadline)
             try:
-                answer = await self._await_grant(lease, end, deadline)
+                answer = await self._await_grant(lease, queue, end, deadline)
+                allowed = answer.body.get("turn")
                 if answer.safe_until.left() < lease.ttl / 3:
                     answer = await self._renew(lease, answer, self._time_to_answer(deadline))
                 if answer.safe_until.left() <= 0:
                     raise UnavailableError(f"The grant of {self.place} has arrived too late. The safe time is over.")
-                return lease, answer
+                return Turn(lease, answer, allowed)
             except BaseException as error:
                 lease.revoke()  # Even a request without an answer may have got the lock.
                 if has_code(error, "not-granted") and end - monotonic() < 0.01:
                     raise LockTimeoutError(str(error).removeprefix("not-granted: ")) from None
-                if not has_code(error, "not-granted", *_ENDED):
+                is_unknown = self.runtime.http.is_refused_as_unknown(error, "tokens", "reuse")
+                if not is_unknown and not has_code(error, "not-granted", *_ENDED):
                     raise
 
-    async def _await_grant(self, lease: Lease, end: float, deadline: float) -> Answer:
+    async def _await_grant(self, lease: Lease, queue: LocalQueue[Turn], end: float, deadline: float) -> Answer:
         fields = {
             "path": self.runtime.namespace + self.path,
             "lease": lease.id,
             "owner": self.runtime.name,
             "waitMillis": math.ceil(1000 * max(0, min(end - monotonic(), _LONGEST_WAIT))),
             **({} if self.key is None else {"key": self.key}),
+            **({"reuse": lease.reuse} if lease.reuse else {}),
         }
+        if self._saves_time() and (tokens := min(queue.appetite, 1 + len(queue))) > 1:
+            fields["tokens"] = tokens
         while True:
             wait = max(0, min(end - monotonic(), lease.ttl / 2))
             timeout = self._time_to_answer(deadline - wait)
@@ -295,8 +342,7 @@ class Request:
                     raise
 
     async def _renew(self, lease: Lease, granted: Answer, timeout: float) -> Answer:
-        fields = {"path": granted.body["path"], "fencingToken": granted.body["fencingToken"], "lease": lease.id}
-        return await self.runtime.http.call(f"POST {self.kind}/renew", fields, timeout)
+        return await self.runtime.http.call(f"POST {self.kind}/renew", _held(lease, granted), timeout)
 
     async def _keep(self, lease: Lease, granted: Answer, grant: Grant) -> None:
         def left() -> float:
@@ -325,7 +371,7 @@ class Request:
         finally:
             watcher.cancel()
 
-    async def _release(self, lease: Lease, grant: Grant, renewals: asyncio.Task[None]) -> None:
+    async def _release(self, lease: Lease, grant: Grant, renewals: LateTask) -> None:
         if grant._outlasts_client:
             log.warning("%s stays taken until its block has ended. If that hangs, use 'quorate break'.", grant)
         while grant._outlasts_client and grant._is_in_block():
@@ -338,6 +384,8 @@ class Request:
             return  # Its block still runs, so the lease must end by itself.
         if grant._kept_until > monotonic():
             asyncio.get_running_loop().call_at(grant._kept_until, lease.revoke)
+        elif self._saves_time() and self.runtime.spares.is_in_demand and not grant._loss.done():
+            await lease.recycle(_held(lease, grant._answer))
         else:
             await asyncio.wait([lease.revoke()])
 

@@ -102,6 +102,20 @@ def promise() -> Future[Any]:
     return future
 
 
+class LateTask:
+    """A task that begins after a delay, and costs little if it is cancelled before."""
+
+    def __init__(self, delay: float, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        self._step: asyncio.TimerHandle | asyncio.Task[None]
+        self._step = asyncio.get_running_loop().call_later(delay, self._begin, work)
+
+    def _begin(self, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        self._step = asyncio.create_task(work())
+
+    def cancel(self) -> None:
+        self._step.cancel()
+
+
 class Interrupted(Exception):
     """A function of the application was cancelled, or has tried to exit."""
 

@@ -16,7 +16,9 @@ from weakref import WeakValueDictionary
 from . import _hosts
 from ._errors import QuorateError, log
 from ._http import Http, ignore_failure
+from ._local_queue import LocalQueue
 from ._loop import EventLoop, Selector, promise
+from ._spares import Spares
 
 T = TypeVar("T")
 
@@ -89,7 +91,9 @@ class Runtime:
     def _reset(self) -> None:
         self.http = self._connect()
         self.has_forked = False
-        self.queues: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
+        self.queues: WeakValueDictionary[str, LocalQueue[Any]] = WeakValueDictionary()
+        self.spares: Spares[Any] = Spares()
+        self.name = self._name or f"{socket.gethostname()}-{os.getpid()}"
         self._loop: EventLoop | None = None
         self._activities: set[Activity[Any]] = set()
         self._cleanups: set[asyncio.Task[Any]] = set()
@@ -102,10 +106,6 @@ class Runtime:
     def mutex(self) -> threading.RLock:
         """A child cannot use the mutex of its parent, because the fork may have copied it as taken."""
         return self._mutexes.setdefault(os.getpid(), threading.RLock())
-
-    @property
-    def name(self) -> str:
-        return self._name or f"{socket.gethostname()}-{os.getpid()}"
 
     def spawn(self, work: Callable[[Activity[T]], Coroutine[Any, Any, None]]) -> Activity[T]:
         self.catch_up()
@@ -147,6 +147,7 @@ class Runtime:
         async def serve() -> None:
             await self._closing.wait()
             await asyncio.gather(*(asyncio.wrap_future(each.cancel()) for each in self._activities))
+            self.spares.close()
             while self._cleanups:
                 await asyncio.wait(self._cleanups)
             if self._outlasting:
@@ -180,7 +181,7 @@ class Runtime:
         if self._loop and _hosts.is_before_uwsgi_fork() and threading.current_thread() is threading.main_thread():
             _hosts.after_uwsgi_fork(_catch_up_all)
             concurrent.futures.wait([call], self.ttl)
-            if not any(each.locked() for each in self.queues.values()):
+            if not any(each.is_taken for each in self.queues.values()):
                 self._stop()
                 self._thread.join()
                 for each in (it for it in threading.enumerate() if it.name == "quorate-callback"):
@@ -198,7 +199,7 @@ class Runtime:
             is_copy = not self._is_suspended
             if self._pid != os.getpid():
                 # Their finalizers would write to the connections of the parent.
-                self._inherited += (self._loop, self.http, self._activities, self._cleanups)
+                self._inherited += (self._loop, self.http, self._activities, self._cleanups, self.spares)
                 self._reset()
             elif is_copy or _hosts.is_before_uwsgi_fork():
                 return []
