@@ -5,14 +5,18 @@ import io.quorate.samples.benchmark.Workload.Group;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** Workloads in which many threads of six clients compete for one lock. */
+/** Workloads in which many threads of several clients compete for one lock or semaphore. */
 final class BusyWorkloads {
   /** The workload that warms all of them up. They run the same code. */
   static final String WARM_UP = "lock-192";
 
   private static final int CLIENTS = 6;
+  private static final int PERMITS = 5;
+  private static final int PERMIT_CLIENTS = 3;
+  private static final int PERMIT_THREADS = 30;
   private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private BusyWorkloads() {}
@@ -29,6 +33,18 @@ final class BusyWorkloads {
             "one lock, 192 threads, 1 ms of work",
             round -> rate(round, 32, BusyWorkloads::work)),
         new Workload(
+            Group.BUSY,
+            "lock-six",
+            "one lock, one thread in each client",
+            round -> rate(round, 1, () -> {})),
+        new Workload(
+            Group.PERMITS, "permits", "5 permits, 30 threads", round -> permits(round, () -> {})),
+        new Workload(
+            Group.PERMITS,
+            "permits-work",
+            "5 permits, 30 threads, 1 ms of work",
+            round -> permits(round, BusyWorkloads::work)),
+        new Workload(
             Group.BUSY_WAIT,
             "lock-wait",
             "a client with one thread beside five with 32, 1 ms of work",
@@ -43,6 +59,25 @@ final class BusyWorkloads {
       round.prepared();
       return busy.rate(round.nanos());
     }
+  }
+
+  private static Measured permits(Round round, Runnable work) throws Exception {
+    AtomicInteger inside = new AtomicInteger();
+    List<Crowd.Operation> threads = new ArrayList<>();
+    for (int thread = 0; thread < PERMIT_THREADS; thread++) {
+      Lock permit = round.coordinator().permit(thread % PERMIT_CLIENTS, round.lockPath(), PERMITS);
+      threads.add(
+          () -> {
+            permit.acquire();
+            if (inside.incrementAndGet() > PERMITS) {
+              throw new IllegalStateException("more than " + PERMITS + " threads hold a permit");
+            }
+            work.run();
+            inside.decrementAndGet();
+            permit.release();
+          });
+    }
+    return Crowd.run(round.nanos(), threads);
   }
 
   private static Measured waits(Round round) throws Exception {

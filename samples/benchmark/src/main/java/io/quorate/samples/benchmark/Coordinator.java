@@ -54,6 +54,11 @@ interface Coordinator extends AutoCloseable {
     return lock(client, path);
   }
 
+  /** Returns one permit of a semaphore, if the library has semaphores. */
+  default Lock permit(int client, String path, int limit) throws Exception {
+    throw new UnsupportedOperationException(getClass().getSimpleName() + " has no semaphores.");
+  }
+
   /**
    * Returns a writer on client 0 for a value that client 1 watches. Client 1 has read the present
    * value when this returns.

@@ -1,9 +1,11 @@
 package io.quorate.samples.benchmark;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +17,8 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
+import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.curator.x.discovery.ServiceCache;
@@ -23,6 +27,7 @@ import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
 import org.apache.curator.x.discovery.ServiceInstance;
 import org.apache.curator.x.discovery.details.ServiceCacheListener;
 import org.apache.zookeeper.CreateMode;
+import org.jspecify.annotations.Nullable;
 
 /** Curator's client and recipes. */
 class CuratorContender implements TreeCoordinator {
@@ -125,6 +130,25 @@ class CuratorContender implements TreeCoordinator {
       @Override
       public void release() throws Exception {
         mutex.release();
+      }
+    };
+  }
+
+  @Override
+  public Lock permit(int client, String path, int limit) throws InterruptedException {
+    InterProcessSemaphoreV2 semaphore = new InterProcessSemaphoreV2(curator(client), path, limit);
+    return new Lock() {
+      private @Nullable Lease held;
+
+      @Override
+      public void acquire() throws Exception {
+        held = semaphore.acquire(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        require(held != null, "permit");
+      }
+
+      @Override
+      public void release() throws IOException {
+        Objects.requireNonNull(held).close();
       }
     };
   }

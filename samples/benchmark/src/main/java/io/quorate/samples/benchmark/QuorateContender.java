@@ -13,7 +13,7 @@ import io.quorate.recipes.discovery.Discovery;
 import io.quorate.recipes.discovery.Instance;
 import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.discovery.Strategy;
-import io.quorate.recipes.lock.DistributedLock;
+import io.quorate.recipes.lock.Acquirable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -143,7 +143,12 @@ final class QuorateContender implements TreeCoordinator {
     return adapt(recipes(client).lock(path).cached());
   }
 
-  private static Lock adapt(DistributedLock lock) {
+  @Override
+  public Lock permit(int client, String path, int limit) {
+    return adapt(recipes(client).semaphore(path, limit));
+  }
+
+  private static Lock adapt(Acquirable<Grant> lock) {
     return new Lock() {
       private @Nullable Grant held;
 

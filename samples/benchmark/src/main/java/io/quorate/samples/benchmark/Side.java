@@ -19,6 +19,7 @@ enum Side {
   QUORATE("Quorate"),
   ZOOKEEPER("ZooKeeper"),
   CURATOR("Curator"),
+  KAZOO("kazoo"),
   ETCD("etcd"),
   /** One Redis without replica, sync or delay. */
   REDISSON("Redisson"),
@@ -52,7 +53,7 @@ enum Side {
   /** Returns the side whose servers this side uses. */
   Side servers() {
     return switch (this) {
-      case CURATOR -> ZOOKEEPER;
+      case CURATOR, KAZOO -> ZOOKEEPER;
       case ZOOKEEPER_ON_QUORATE, HTTP -> QUORATE;
       case ZOOKEEPER_ON_QUORATE_TLS -> QUORATE_TLS;
       default -> this;
@@ -62,7 +63,7 @@ enum Side {
   /** Returns the client library. It connects when it is first used. */
   Coordinator connect(List<String> servers) {
     return switch (this) {
-      case ZOOKEEPER, ZOOKEEPER_ON_QUORATE, ZOOKEEPER_TLS, ZOOKEEPER_ON_QUORATE_TLS ->
+      case ZOOKEEPER, KAZOO, ZOOKEEPER_ON_QUORATE, ZOOKEEPER_TLS, ZOOKEEPER_ON_QUORATE_TLS ->
           new ZooKeeperContender(servers);
       case CURATOR -> new CuratorContender(servers);
       case REDISSON -> new RedissonCoordinator(servers);

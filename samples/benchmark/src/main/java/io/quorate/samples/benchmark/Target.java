@@ -18,6 +18,7 @@ record Target(String workload, List<Side> rivals, double goal) {
 
   private static final List<Side> BOTH = List.of(Side.CURATOR, Side.ETCD);
   private static final List<Side> REDISSON = List.of(Side.REDISSON);
+  private static final List<Side> KAZOO = List.of(Side.KAZOO);
   private static final List<Side> ZOOKEEPER = List.of(Side.ZOOKEEPER);
 
   private static final List<Target> ALL =
@@ -35,6 +36,11 @@ record Target(String workload, List<Side> rivals, double goal) {
           new Target("lock-960", REDISSON, 4),
           new Target("lock-work", REDISSON, NO_WORSE),
           new Target("lock-wait", REDISSON, NO_WORSE),
+          new Target("lock-six", List.of(Side.CURATOR), 1.2),
+          new Target("permits", List.of(Side.CURATOR), 5),
+          new Target("python-32", KAZOO, 2),
+          new Target("python-new", KAZOO, 1.5),
+          new Target("python-one", KAZOO, 1.2),
           new Target("fleet-register-500", BOTH, 1),
           new Target("fleet-load-500", BOTH, 1),
           new Target("fleet-register-2000", BOTH, 1),

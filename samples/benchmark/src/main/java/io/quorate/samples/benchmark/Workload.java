@@ -68,6 +68,8 @@ final class Workload {
         Side.REDISSON,
         Side.QUORATE),
     ORDERS("A lock for each order", Unit.RATE, Side.REDISSON, Side.QUORATE),
+    PERMITS("Grants of a semaphore", Unit.RATE, Side.CURATOR, Side.QUORATE),
+    PYTHON("Locks in Python", Unit.RATE, Side.KAZOO, Side.QUORATE),
     /** The workloads of the {@link Timeline}. */
     ONE_WRITE("One write across a network", Unit.LATENCY, Side.ZOOKEEPER, Side.QUORATE),
     JOBS("Scheduled jobs begin after their time", Unit.LATENCY, Side.QUORATE),
@@ -137,7 +139,9 @@ final class Workload {
 
     /** Whether the servers have a {@link Network} between them. */
     boolean isDelayed() {
-      return unit == Unit.LATENCY || this == CACHED || this == ORDERS || isBusy();
+      return unit == Unit.LATENCY
+          || isBusy()
+          || List.of(CACHED, ORDERS, PERMITS, PYTHON).contains(this);
     }
 
     /** Whether the group needs its own processes, because its many clients stay connected. */
@@ -171,6 +175,7 @@ final class Workload {
       Stream.of(
               NetworkWorkloads.all(),
               BusyWorkloads.all(),
+              PythonWorkloads.all(),
               FailoverWorkloads.all(),
               DiskWorkloads.all(),
               RawWorkloads.all(),

@@ -237,7 +237,7 @@ class BenchmarkTest {
   @Test
   @Tag("long")
   void longWorkloadsWithANetwork_runOnAllSides(@TempDir Path directory) throws Exception {
-    assertThat(run(directory, "lock-paced hand-over-cold lock-960 lock-work lock-orders"))
+    assertThat(run(directory, "lock-paced hand-over-cold lock-960 lock-work lock-orders permits"))
         .containsSubsequence(
             "A lock for each order",
             "**Targets**",
