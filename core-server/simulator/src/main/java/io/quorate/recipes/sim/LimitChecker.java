@@ -1,7 +1,9 @@
 package io.quorate.recipes.sim;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -30,6 +32,7 @@ final class LimitChecker {
   private final List<Change> possible = new ArrayList<>(List.of(new Change(LIMIT_MAX, () -> true)));
   private final List<Wish> wishes = new ArrayList<>();
   private final List<Held> held = new ArrayList<>();
+  private final Set<Long> tokens = new HashSet<>();
 
   /** Records the start of a change. Run the result when the change has succeeded. */
   Runnable changing(RecipeMonitor monitor, int limit, BooleanSupplier isOver) {
@@ -61,6 +64,10 @@ final class LimitChecker {
           grant.program(),
           "%d permits were granted with token %d, but at most %d were free during the wait"
               .formatted(wish.permits, grant.token(), wish.mostRoom));
+    }
+    if (!tokens.add(grant.token())) {
+      monitor.report(
+          "R31 PermitsShareNoToken", grant.program(), "two grants have the token " + grant.token());
     }
     held.add(new Held(grant, wish.permits));
   }

@@ -110,6 +110,15 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               RecipeWorkload.SEMAPHORE,
               "calm",
               0),
+          new SimMutant(
+              new Mutant(
+                  "permits-use-foreign-zxids",
+                  KERNEL + "PermitQueue.java",
+                  "new Tokens(PermitQueue.this, false)",
+                  "new Tokens(PermitQueue.this, true)"),
+              RecipeWorkload.SEMAPHORE,
+              "calm",
+              0),
           ofTurns("repeated-token", "Tokens.java", "return next++;", "return next;"),
           ofTurns(
               "endless-turn",

@@ -32,6 +32,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * in order: smaller ones do not overtake a large one. Several owners hold permits at the same time,
  * so a store must not record their tokens.
  *
+ * <p>If the permits of a client are used only briefly, its calls share their requests, and pass a
+ * permit on for up to 20 ms. The order then holds among the calls of each client, and the clients
+ * take turns.
+ *
  * <p>The first request stores the limit, and afterwards only {@link #setLimit} changes it. All
  * objects follow the stored limit, whichever limit they were created with. A request for more
  * permits than that throws {@link CountMismatchException}. The znode stays until you delete it.

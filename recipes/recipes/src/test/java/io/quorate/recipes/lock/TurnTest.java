@@ -146,6 +146,16 @@ class TurnTest extends LockTestBase {
   }
 
   @Test
+  void shortUsesOfSeveralPermits_shareNoToken() {
+    List<Long> tokens = Collections.synchronizedList(new ArrayList<>());
+    List<DistributedSemaphore> clients =
+        Stream.of("a", "b", "c", "d").map(name -> recipes(name).semaphore(path, 3)).toList();
+    var calls = IntStream.range(0, 1200).mapToObj(i -> use(clients.get(i % 4), tokens)).toList();
+
+    assertThat(get(Futures.all(calls))).doesNotHaveDuplicates();
+  }
+
+  @Test
   void longUseOfAPermit_amongShortOnes_leavesTheOtherPermitToThem() {
     DistributedSemaphore semaphore = recipes("ann").semaphore(path, 2);
     List<Long> tokens = Collections.synchronizedList(new ArrayList<>());

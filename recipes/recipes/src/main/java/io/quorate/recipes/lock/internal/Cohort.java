@@ -148,7 +148,7 @@ final class Cohort extends LocalQueue<LockOptions, TurnGrant> {
   private final class Request implements Acquisition.Listener {
     private final LockOptions options;
     private final Acquisition acquisition;
-    private Tokens tokens = new Tokens(Cohort.this);
+    private Tokens tokens = new Tokens(Cohort.this, true);
     private boolean isBlocked;
     private @Nullable ZnodeGrant granted;
 

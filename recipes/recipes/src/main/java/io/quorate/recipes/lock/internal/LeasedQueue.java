@@ -3,7 +3,6 @@ package io.quorate.recipes.lock.internal;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.client.ChildrenPage;
-import io.quorate.client.MultiResult;
 import io.quorate.client.Op;
 import io.quorate.client.OperationException;
 import io.quorate.client.QuorateClient;
@@ -14,6 +13,7 @@ import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.znodes.RemoteTree;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +89,7 @@ public final class LeasedQueue {
    * @return the zxid for {@link #countTokens}
    */
   public CompletableFuture<Long> reserveTokens(QuorateClient client, int tokens) {
-    return TokenRange.widen(client, path, tokens - 1L).thenApply(MultiResult::zxid);
+    return TokenRange.widen(client, path, tokens - 1L).thenApply(Collections::max);
   }
 
   /**

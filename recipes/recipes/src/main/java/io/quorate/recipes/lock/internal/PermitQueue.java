@@ -81,7 +81,8 @@ final class PermitQueue extends LocalQueue<AcquireRequest, TurnGrant> {
   /** While a batch is under way, the next one waits until it is full. */
   private void send(Deque<Waiter<AcquireRequest, TurnGrant>> next) {
     int size = batchSize();
-    while (next.size() >= (batches.isEmpty() ? 1 : size)
+    while (!next.isEmpty()
+        && (batches.isEmpty() || !canGrow(next, size))
         && batches.size() + withdrawing < Window.REQUESTS_MAX
         && (hasDirectory || batches.isEmpty())) {
       Batch batch = new Batch(next.element(), size);
@@ -89,6 +90,11 @@ final class PermitQueue extends LocalQueue<AcquireRequest, TurnGrant> {
       batch.fill(next);
       batch.send();
     }
+  }
+
+  /** Other calls than those of the last batch take their place at the servers at once. */
+  private boolean canGrow(Deque<Waiter<AcquireRequest, TurnGrant>> next, int size) {
+    return next.size() < size && next.stream().allMatch(batches.get(batches.size() - 1)::isLike);
   }
 
   private void blockWaiters() {
@@ -118,6 +124,9 @@ final class PermitQueue extends LocalQueue<AcquireRequest, TurnGrant> {
   @Override
   void onTick() {
     if (hasRequest()) {
+      if (client.spi().nanoTime() - batches.get(0).sentNanos > TICK.toNanos()) {
+        holdNanos.set(Turn.LENGTH.toNanos()); // behind long holders, each call needs its place
+      }
       batches.get(batches.size() - 1).acquisition.showWaiting(Math.max(0, unsent()));
     }
   }
@@ -140,7 +149,7 @@ final class PermitQueue extends LocalQueue<AcquireRequest, TurnGrant> {
     private final long sentNanos = client.spi().nanoTime();
     private final long newestTicket = lastTicket;
     private final List<Waiter<AcquireRequest, TurnGrant>> calls = new ArrayList<>();
-    private Tokens tokens = new Tokens(PermitQueue.this);
+    private Tokens tokens = new Tokens(PermitQueue.this, false);
     private int size;
     private boolean isBlocked;
 
@@ -172,8 +181,11 @@ final class PermitQueue extends LocalQueue<AcquireRequest, TurnGrant> {
     }
 
     private boolean fits(Waiter<AcquireRequest, TurnGrant> call) {
-      return call.ticket <= newestTicket
-          && call.request.prefix.equals(request.prefix)
+      return call.ticket <= newestTicket && isLike(call);
+    }
+
+    boolean isLike(Waiter<AcquireRequest, TurnGrant> call) {
+      return call.request.prefix.equals(request.prefix)
           && call.request.maxHold.equals(request.maxHold);
     }
 

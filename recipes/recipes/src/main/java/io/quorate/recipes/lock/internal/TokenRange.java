@@ -6,8 +6,10 @@ import io.quorate.client.QuorateClient;
 import io.quorate.data.ZnodeStat;
 import io.quorate.data.internal.WriteOp;
 import io.quorate.data.internal.ZnodePath;
+import io.quorate.recipes.internal.async.Futures;
 import io.quorate.recipes.internal.znodes.RemoteTree;
 import io.quorate.recipes.internal.znodes.ZnodeReader;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,13 +31,14 @@ record TokenRange(long limit, boolean isFinal) {
 
   private static final TokenRange UNKNOWN = new TokenRange(0, true);
 
-  /** Sends at least one empty write, and returns the answer to the last one. */
-  static CompletableFuture<MultiResult> widen(QuorateClient client, String path, long writes) {
+  /** Sends empty writes, and returns their zxids in ascending order. */
+  static CompletableFuture<List<Long>> widen(QuorateClient client, String path, long writes) {
     List<Op> empty = List.of(Op.check(path, WriteOp.ANY_VERSION));
-    for (long i = 1; i < writes; i++) {
-      var unused = client.multiAsync(empty);
+    List<CompletableFuture<MultiResult>> answers = new ArrayList<>();
+    for (long i = 0; i < writes; i++) {
+      answers.add(client.multiAsync(empty));
     }
-    return client.multiAsync(empty);
+    return Futures.all(answers).thenApply(all -> all.stream().map(MultiResult::zxid).toList());
   }
 
   /**

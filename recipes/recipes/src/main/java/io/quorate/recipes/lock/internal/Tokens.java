@@ -2,6 +2,10 @@ package io.quorate.recipes.lock.internal;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Subscription;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +19,12 @@ final class Tokens {
 
   private final LocalQueue<?, ?> queue;
   private final QuorateClient client;
+
+  /**
+   * The zxids of the request and of its empty writes; null for an exclusive lock. Permits use only
+   * these, because another number of the range can be the token of a permit that has ended already.
+   */
+  private final @Nullable NavigableSet<Long> own;
 
   /** Null until the servers have created the request. */
   private @Nullable Ephemeral znode;
@@ -35,7 +45,8 @@ final class Tokens {
   /** Whether further writes would be in vain. */
   private boolean stopped;
 
-  Tokens(LocalQueue<?, ?> queue) {
+  Tokens(LocalQueue<?, ?> queue, boolean isExclusive) {
+    this.own = isExclusive ? null : new TreeSet<>();
     this.queue = queue;
     this.client = queue.client;
   }
@@ -44,22 +55,32 @@ final class Tokens {
   Tokens of(Ephemeral created) {
     if (znode != null) {
       stop();
-      return new Tokens(queue).of(created);
+      return new Tokens(queue, own == null).of(created);
     }
     znode = created;
     next = created.czxid();
     limit = next + 1;
+    note(List.of(next));
     count();
     return this;
   }
 
+  private void note(List<Long> zxids) {
+    if (own != null) {
+      own.addAll(zxids);
+    }
+  }
+
   long available() {
-    return limit - next;
+    return own == null || znode == null ? limit - next : own.subSet(next, limit).size();
   }
 
   long take() {
-    if (znode == null || next >= limit) {
+    if (znode == null || available() == 0) {
       throw new IllegalStateException("The request " + znode + " has no token below " + limit);
+    }
+    if (own != null) {
+      next = own.tailSet(next).first();
     }
     return next++;
   }
@@ -85,10 +106,11 @@ final class Tokens {
     Subscription spent = budget.spend(writes);
     queue.after(
         TokenRange.widen(client, queue.path, writes),
-        last -> {
+        zxids -> {
           spent.close();
           answered += writes;
-          answeredZxid = last.zxid();
+          answeredZxid = Collections.max(zxids);
+          note(zxids);
           count();
         },
         () -> {
