@@ -59,6 +59,7 @@ class Grant:
         self._pid = os.getpid()
         self._is_released = self._is_fenced = self._has_reported_loss = False
         self._is_guarded = self._has_passed_on = False
+        self._forks = request.runtime.forks
         self._kept_until = 0.0
         self._outer: list[Grant] = []
         self._is_of_block = False
@@ -155,7 +156,8 @@ class Grant:
         if not self._is_released or self._calls or self._kept_until or self._stop.done():
             return False
         self._has_passed_on = True
-        return not self._is_guarded
+        # A forked child can take the guard without the knowledge of this process.
+        return not self._is_guarded and self._forks == self._request.runtime.forks
 
     # A block that raises GrantLostError commits no fenced transaction, neither before nor later. The next two methods
     # can run on two threads. Each sets its flag before it reads the other, so one of them sees both.

@@ -81,6 +81,7 @@ class Runtime:
         self.jobs: set[Callable[[bool], Future[None] | None]] = set()
         # The configurations that have started with a candidate, and are not known to be healthy.
         self.unready: set[object] = set()
+        self.forks = 0
         self._name = name
         self._connect = connect
         self._inherited: list[object] = []
@@ -218,6 +219,8 @@ def _catch_up_all() -> None:
 
 def _before_fork() -> None:
     loops = [(each, each._loop) for each in list(_clients)]
+    for each, _ in loops:
+        each.forks += 1
     _forking.paused = [(each, it.selector.busy) for each, it in loops if it and it.selector.busy.acquire(timeout=1)]
 
 

@@ -109,6 +109,24 @@ def guard_passes_only_during_its_own_grant(path):
     assert count(exchanges, "locks/acquire") < len(grants)
 
 
+def guard_of_a_forked_child_ends_with_the_grant(path):
+    guards = []
+
+    def work(grant, _):
+        assert not guards or not passes(guards[-1], path)
+        reader, writer = os.pipe()
+        if not (child := os.fork()):
+            os.write(writer, json.dumps(grant.guard).encode())
+            os._exit(0)
+        os.waitpid(child, 0)
+        guards.append(json.loads(os.read(reader, 1000)))
+        assert passes(guards[-1], path)
+
+    post("/v1/znodes/create", {"path": path + "-guarded", "value": ""})
+    with proxied() as (client, _):
+        compete([client], path, work, threads=4, rounds=2)
+
+
 def waiters_that_give_up_leave_no_turn_behind(path):
     async def use(client, number):
         with contextlib.suppress(LockTimeoutError):

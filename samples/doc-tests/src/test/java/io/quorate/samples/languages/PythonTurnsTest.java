@@ -35,6 +35,7 @@ class PythonTurnsTest {
       strings = {
         "threads_of_two_clients_share_requests_with_growing_tokens",
         "guard_passes_only_during_its_own_grant",
+        "guard_of_a_forked_child_ends_with_the_grant",
         "waiters_that_give_up_leave_no_turn_behind",
         "locks_share_leases_and_the_end_revokes_them",
         "older_server_costs_only_time"
