@@ -80,7 +80,7 @@ for jdk in 17 21 25; do
 done
 
 # These fail on a wrong answer, but not on a slow one. Read their tables.
-run benchmark 'measures the workloads with a target' 'debian etcd-server redis-server; dev benchmark --targets --dir ../benchmark'
+run benchmark 'measures the workloads with a target' 'debian etcd-server redis-server python3-{aiohttp,jwcrypto,kazoo,yaml}; PYTHON=/usr/bin/python3 dev benchmark --targets --dir ../benchmark'
 run benchmark-recipes 'measures counters, barriers, groups and caches' 'dev recipe-benchmark'
 run benchmark-queues 'measures the work queue' 'debian rabbitmq-server postgresql; dev queue-benchmark'
 run benchmark-tls 'measures writes with TLS' 'dev benchmark --dir ../benchmark --millis 5000 tls-16x32 tls-16x1 tls-1x1'

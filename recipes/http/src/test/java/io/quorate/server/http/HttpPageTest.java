@@ -48,7 +48,7 @@ class HttpPageTest extends HttpFixture {
             .results()
             .map(it -> it.group(1))
             .toList();
-    assertThat(scripts).hasSize(7);
+    assertThat(scripts).hasSize(8);
     for (String script : scripts) {
       Process shell =
           new ProcessBuilder("sh", "-ec", script.replace("2181", String.valueOf(port)))

@@ -32,7 +32,7 @@ final class PythonWorkloads {
       throws IOException, InterruptedException {
     ProcessBuilder command =
         new ProcessBuilder(
-                "python3",
+                System.getenv().getOrDefault("PYTHON", "python3"),
                 "-B",
                 PROGRAM.toString(),
                 round.side() == Side.KAZOO ? "kazoo" : "quorate",
