@@ -31,7 +31,7 @@ record LeaseId(String text) {
   HttpProblem spent() {
     return HttpProblem.Code.LEASE_ENDED.because(
         "The %s cannot be used again, because its request has failed or its znode is gone. Create a"
-            + " new lease.",
+            + " new lease. If a release has kept it, acquire with the reuse of that answer.",
         this);
   }
 

@@ -230,7 +230,8 @@ final class Leases {
                         if (!meant) {
                           throw HttpProblem.Code.CONFLICT.because(
                               "The request does not match %.1000s, which the %s serves."
-                                  + " Correct the request, or revoke the lease.",
+                                  + " Ignore this if it is a late copy of an earlier release."
+                                  + " Otherwise correct the request, or revoke the lease.",
                               znode.get(), session.id());
                         }
                         return session.revoke().thenApply(done -> true);
