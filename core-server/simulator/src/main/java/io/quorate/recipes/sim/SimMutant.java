@@ -112,10 +112,10 @@ record SimMutant(Mutant edit, @Nullable String job, String preset, long seed) {
               0),
           new SimMutant(
               new Mutant(
-                  "permits-use-foreign-zxids",
-                  KERNEL + "PermitQueue.java",
-                  "new Tokens(PermitQueue.this, false)",
-                  "new Tokens(PermitQueue.this, true)"),
+                  "permits-share-a-token",
+                  KERNEL + "Tokens.java",
+                  "own.tailSet(next).first()",
+                  "own.first()"),
               RecipeWorkload.SEMAPHORE,
               "calm",
               0),

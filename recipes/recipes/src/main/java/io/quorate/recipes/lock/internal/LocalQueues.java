@@ -47,7 +47,7 @@ public final class LocalQueues {
     this.emptyWrites = new WriteBudget(client.spi());
   }
 
-  private static LocalQueues of(QuorateClient client) {
+  static LocalQueues of(QuorateClient client) {
     return client.spi().shared(LocalQueues.class, () -> new LocalQueues(client));
   }
 
