@@ -30,8 +30,8 @@ public record StorageConfig(
             min = "100",
             max = "1_000_000_000",
             doc =
-                "Commands between snapshots. With a state above 32MiB and batched commands, the"
-                    + " number grows in proportion.")
+                "Commands between snapshots. With a state above 32MiB, it grows in proportion"
+                    + " while snapshots would take over a tenth of the time.")
         long snapshotEveryCommands,
     @Setting(
             name = "snapshot.every.bytes",
@@ -83,18 +83,28 @@ public record StorageConfig(
   private static final long SMALL_STATE_BYTES = 32L << 20;
   private static final long LARGE_STATE_BYTES = 256L << 20;
 
+  /** Snapshots that only shorten a restart leave the disk idle for so many times their duration. */
+  private static final int REST_PER_SNAPSHOT = 10;
+
   /**
-   * Returns the number of commands after a snapshot of this size until the next one is due. It
-   * grows with the size, so that snapshots cost each write the same in any tree (Ongaro,
-   * "Consensus: Bridging Theory and Practice", section 5.1.2).
+   * Returns the number of commands after a snapshot of this size until the next one is due.
+   *
+   * <p>Under a high load, it grows with the size, so that snapshots cost each write the same in any
+   * tree (Ongaro, "Consensus: Bridging Theory and Practice", section 5.1.2). Otherwise the server
+   * has time for more snapshots, which spare a restart the replay of a long log.
+   *
+   * @param sinceNanos the time since that snapshot
    */
-  public long commandsBetweenSnapshots(long stateBytes) {
-    return inProportion(snapshotEveryCommands, stateBytes, SMALL_STATE_BYTES);
+  public long commandsBetweenSnapshots(long stateBytes, long sinceNanos) {
+    boolean hasRested = sinceNanos / 1e9 * snapshotWriteRate / REST_PER_SNAPSHOT >= stateBytes;
+    return hasRested
+        ? snapshotEveryCommands
+        : inProportion(snapshotEveryCommands, stateBytes, SMALL_STATE_BYTES);
   }
 
   /**
-   * As above, for entries of the log. Each kept entry takes about 40 bytes of heap, so their number
-   * must stay small beside the state.
+   * Returns the number of entries of the log until the next snapshot. Each kept entry takes about
+   * 40 bytes of heap, so their number must stay small beside the state.
    */
   public long entriesBetweenSnapshots(long stateBytes) {
     return inProportion(snapshotEveryCommands, stateBytes, LARGE_STATE_BYTES);

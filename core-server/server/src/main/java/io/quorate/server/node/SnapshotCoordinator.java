@@ -55,6 +55,9 @@ final class SnapshotCoordinator {
   /** The size of the state at the last snapshot, or less if it has shrunk since. */
   private long stateBytes;
 
+  /** When the last snapshot was taken, or the state was loaded. */
+  private long takenNanos;
+
   /** The present interval is so much of the configured one. */
   private int percent;
 
@@ -171,11 +174,15 @@ final class SnapshotCoordinator {
       hurry(nowNanos);
     }
     long neededBytes = state.stateBytes();
+    if (stateBytes == Long.MAX_VALUE) {
+      takenNanos = nowNanos;
+    }
     stateBytes = Math.min(stateBytes, neededBytes);
+    long commandsMax = config.commandsBetweenSnapshots(stateBytes, nowNanos - takenNanos);
     boolean due =
         requested
             || entries >= config.entriesBetweenSnapshots(stateBytes) * percent / 100
-            || commands >= config.commandsBetweenSnapshots(stateBytes) * percent / 100
+            || commands >= commandsMax * percent / 100
             || bytes >= config.bytesBetweenSnapshots(stateBytes) * percent / 100;
     if ((due || taken != null) && !disk.holdsSnapshot(neededBytes, othersKeepWriting(replica))) {
       postpone(neededBytes);
@@ -186,6 +193,7 @@ final class SnapshotCoordinator {
       taken = CapturedState.of(state, replica);
       restart();
       stateBytes = neededBytes;
+      takenNanos = nowNanos;
     }
     CapturedState agreed = taken;
     // The state can be ahead of the own disk, but a start needs the snapshot's entry in the log.

@@ -7,14 +7,14 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: snapshots cost each write the same, however large the state is. */
+/** Goal: under load, snapshots cost each write the same. Otherwise they keep the log short. */
 class SnapshotIntervalTest {
   private static final int WRITES = 300;
 
   @ParameterizedTest
-  @CsvSource({"1, 10, 3", "50, 10, 2", "50, 1, 3"})
-  void largerState_hasFewerSnapshots_unlessTheEntriesWouldFillTheHeap(
-      int megabytes, int perEntry, int expected) {
+  @CsvSource({"1, 10, 250, 3", "50, 10, 250, 2", "50, 1, 250, 3", "50, 10, 5000, 3"})
+  void largerState_hasFewerSnapshots_unlessThereIsTimeOrEntriesFillTheHeap(
+      int megabytes, int perEntry, int pauseMillis, int expected) {
     TestEnsemble ensemble = new TestEnsemble(1, "snapshot.every.commands", 100);
     ensemble.awaitServing();
     TestServer server = ensemble.server(1);
@@ -26,9 +26,9 @@ class SnapshotIntervalTest {
     }
 
     // The first snapshots of the whole state begin the count.
-    write(ensemble, client, 150, perEntry);
+    write(ensemble, client, 150, perEntry, pauseMillis);
     long before = server.status().replica().snapshotZxid();
-    Set<Long> snapshots = write(ensemble, client, WRITES, perEntry);
+    Set<Long> snapshots = write(ensemble, client, WRITES, perEntry, pauseMillis);
     snapshots.remove(before);
 
     assertThat(snapshots).hasSize(expected);
@@ -36,12 +36,13 @@ class SnapshotIntervalTest {
 
   /** Returns the zxids of the newest snapshots meanwhile. */
   private static Set<Long> write(
-      TestEnsemble ensemble, TestClient client, int writes, int perEntry) {
+      TestEnsemble ensemble, TestClient client, int writes, int perEntry, int pauseMillis) {
     Set<Long> snapshots = new HashSet<>();
     for (int i = 1; i <= writes; i++) {
       client.write(TestClient.set("/small", ""));
       if (i % perEntry == 0) {
-        ensemble.run(i % 50 == 0 ? 250 : 0); // a snapshot waits for a comparison of the states
+        ensemble.run(
+            i % 50 == 0 ? pauseMillis : 0); // a snapshot waits for a comparison of the states
       }
       snapshots.add(ensemble.server(1).status().replica().snapshotZxid());
     }
