@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 public final class IsolatedObservers implements Observers {
   private record Isolated(NodeObserver observer, FailureLogger failureLogger) {}
 
-  private final List<Isolated> observers;
+  /** An array, because each command causes several events, and an iterator is slower. */
+  private final Isolated[] observers;
 
   public IsolatedObservers(int serverId, List<NodeObserver> observers) {
     this.observers =
@@ -23,7 +24,7 @@ public final class IsolatedObservers implements Observers {
                     new Isolated(
                         each,
                         new FailureLogger(each.getClass().getName() + " of server " + serverId)))
-            .toList();
+            .toArray(Isolated[]::new);
   }
 
   @Override

@@ -55,11 +55,7 @@ final class SegmentScan {
     this.findings = findings;
     this.fileLength = file.length();
     this.entries = new LogIdentifiers(header.predecessorZxid(), header.predecessorHash());
-    int used = header.slotCapacity();
-    while (used > 0 && Identifier.isBlank(slots, loadSlot(used - 1))) {
-      used--;
-    }
-    this.slotsUsed = used;
+    this.slotsUsed = countUsedSlots();
     this.marked = EndMark.read(file, SegmentHeader.MARK_OFFSET);
     this.offsets[0] = (int) header.entriesOffset();
     this.window = new byte[(int) Math.min(WINDOW_BYTES, fileLength - offsets[0] + 1)];
@@ -213,6 +209,23 @@ final class SegmentScan {
             && offset <= Integer.MAX_VALUE - EntryRecord.recordLength(identifier.bodyLength())
         ? identifier
         : null;
+  }
+
+  /** Searches backwards, and skips a blank window at once. Most slots of a segment stay blank. */
+  private int countUsedSlots() throws IOException {
+    byte[] blank = new byte[slots.capacity()];
+    int used = header.slotCapacity();
+    while (used > 0) {
+      int end = loadSlot(used - 1) + Identifier.BYTES;
+      if (!Arrays.equals(slots.array(), 0, end, blank, 0, end)) {
+        break;
+      }
+      used = firstSlot;
+    }
+    while (used > 0 && Identifier.isBlank(slots, loadSlot(used - 1))) {
+      used--;
+    }
+    return used;
   }
 
   /** Loads a slot and returns its index in {@link #slots}. */
