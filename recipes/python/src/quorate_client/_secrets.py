@@ -30,7 +30,8 @@ class Secrets:
         return text if text.strip() else kind
 
     def reveal(self, path: str, text: str) -> str:
-        if not _ENCRYPTED.search(text):
+        # In a large document, the pattern alone would take longer than the delivery.
+        if ("jwe~" not in text and "{cipher}" not in text) or not _ENCRYPTED.search(text):
             return text
         if _ENCRYPTED.fullmatch(text.strip()):
             return self._decrypt(path, text.strip())

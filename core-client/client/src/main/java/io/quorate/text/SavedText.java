@@ -59,10 +59,13 @@ public final class SavedText {
     String whole = new String(bytes, charset);
     String text = withoutMark(whole);
     String changed = whole.substring(0, whole.length() - text.length()) + change.apply(text);
+    if (changed.equals(whole)) {
+      return bytes;
+    }
     if (!charset.newEncoder().canEncode(changed)) {
       throw new CharacterCodingException();
     }
-    return changed.equals(whole) ? bytes : changed.getBytes(charset);
+    return changed.getBytes(charset);
   }
 
   /** For a text whose format prescribes its encoding, such as JSON. */
