@@ -422,9 +422,21 @@ public final class Registration implements PersistentNode<Instance> {
   }
 
   private final class InstanceRules implements KeptZnode.Rules {
+    private boolean hasChosen;
+
     @Override
     public CompletableFuture<String> choosePath(String present) {
       QuorateClient untimed = client.spi().onIoThread().spi().withoutRequestTimeout();
+      if (hasChosen) {
+        return place(untimed, present);
+      }
+      hasChosen = true;
+      return Workers.hasFurther(untimed, ZnodePath.parent(present), codec.id)
+          .thenCompose(
+              any -> any ? place(untimed, present) : CompletableFuture.completedFuture(present));
+    }
+
+    private CompletableFuture<String> place(QuorateClient untimed, String present) {
       return Workers.place(untimed, ZnodePath.parent(present), get(), codec.token)
           .thenApply(
               place -> {

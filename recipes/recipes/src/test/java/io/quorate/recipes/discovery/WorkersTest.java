@@ -62,6 +62,24 @@ class WorkersTest extends EnsembleFixture {
   }
 
   @Test
+  void anotherAddress_waitsForAFurtherWorker_althoughThePlainIdIsFree() throws Exception {
+    Registration first = started("first");
+    Registration further = started("further");
+    first.close();
+    QuorateClient client = client("other");
+    client.sync();
+    Instance other = Instance.at("other", 1).id(ADDRESS.id());
+
+    Registration waiting = Quorate.on(client).register(path, "pay", other).start();
+
+    ensemble.await("the conflict", () -> waiting.problem().isPresent());
+    assertThat(stored().list()).containsExactly(ADDRESS);
+    further.close();
+    waiting.await(LONG);
+    assertThat(stored().list()).containsExactly(other);
+  }
+
+  @Test
   void replacingEachWorker_neverDrainsTheInstance_andOnlyTheLastOneWaitsForACall()
       throws Exception {
     List<Registration> running = new ArrayList<>(List.of(started("a"), started("b")));

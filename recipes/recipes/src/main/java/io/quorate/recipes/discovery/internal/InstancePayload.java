@@ -3,6 +3,7 @@ package io.quorate.recipes.discovery.internal;
 import static io.quorate.recipes.discovery.internal.InstanceFields.JSON;
 import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.CodecException;
 import io.quorate.recipes.UnreadableRecordException;
@@ -12,14 +13,12 @@ import io.quorate.recipes.discovery.Registration;
 import io.quorate.recipes.internal.Numbers;
 import io.quorate.recipes.internal.stored.StoredFormat;
 import io.quorate.recipes.internal.stored.StoredJson;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +33,8 @@ public final class InstancePayload {
 
   /** Callers read the data of thousands of instances at once. */
   public static final int BYTES_MAX = 64 << 10;
+
+  private static final int USUAL_BYTES = 512;
 
   private static final StoredFormat FORMAT =
       new StoredFormat("The instance", 1, "Register it again.");
@@ -58,43 +59,68 @@ public final class InstancePayload {
    */
   public static byte[] encode(
       String service, Instance instance, String registration, String process, String client) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("name", service);
-    fields.put("id", instance.id());
-    fields.put("address", instance.host());
-    fields.put("port", instance.port());
-    fields.put("sslPort", instance.scheme().equals(HTTPS) ? instance.port() : null);
-    fields.put(
-        "uriSpec",
-        Map.of(
-            "parts",
-            List.of(new TreeMap<>(Map.of("value", instance.uriText(), "variable", false)))));
-    fields.put("enabled", instance.isAvailable());
-    fields.put("payload", null);
-    fields.put("scheme", instance.scheme());
-    fields.put("zone", instance.zone());
-    fields.put("weight", instance.weight());
-    if (instance.warmth() < InstanceLimits.WARM) {
-      fields.put("warmth", instance.warmth());
+    ByteArrayOutputStream out = new ByteArrayOutputStream(USUAL_BYTES);
+    try (JsonGenerator json = JSON.createGenerator(out)) {
+      json.writeStartObject();
+      writeCuratorFields(json, service, instance);
+      writeOwnFields(json, instance);
+      json.writeStringField("registration", registration);
+      if (!process.equals(registration)) {
+        json.writeStringField("process", process);
+      }
+      if (!client.isEmpty()) {
+        json.writeStringField("client", client);
+      }
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new CodecException("cannot write an instance: " + e.getMessage(), e);
     }
-    fields.put("health", instance.health().name());
-    fields.put("draining", instance.draining());
-    fields.put("attributes", instance.attributes());
-    fields.put("registration", registration);
-    if (!process.equals(registration)) {
-      fields.put("process", process);
-    }
-    if (!client.isEmpty()) {
-      fields.put("client", client);
-    }
-    byte[] bytes =
-        Codec.<Object>of("an instance", JSON::writeValueAsBytes, JSON::readTree).encode(fields);
+    byte[] bytes = out.toByteArray();
     if (bytes.length > BYTES_MAX) {
       throw new IllegalArgumentException(
           "expected an instance of at most %d bytes of JSON, found %d: %s"
               .formatted(BYTES_MAX, bytes.length, instance.id()));
     }
     return bytes;
+  }
+
+  private static void writeCuratorFields(JsonGenerator json, String service, Instance instance)
+      throws IOException {
+    json.writeStringField("name", service);
+    json.writeStringField("id", instance.id());
+    json.writeStringField("address", instance.host());
+    json.writeNumberField("port", instance.port());
+    if (instance.scheme().equals(HTTPS)) {
+      json.writeNumberField("sslPort", instance.port());
+    } else {
+      json.writeNullField("sslPort");
+    }
+    json.writeObjectFieldStart("uriSpec");
+    json.writeArrayFieldStart("parts");
+    json.writeStartObject();
+    json.writeStringField("value", instance.uriText());
+    json.writeBooleanField("variable", false);
+    json.writeEndObject();
+    json.writeEndArray();
+    json.writeEndObject();
+    json.writeBooleanField("enabled", instance.isAvailable());
+    json.writeNullField("payload");
+  }
+
+  private static void writeOwnFields(JsonGenerator json, Instance instance) throws IOException {
+    json.writeStringField("scheme", instance.scheme());
+    json.writeStringField("zone", instance.zone());
+    json.writeNumberField("weight", instance.weight());
+    if (instance.warmth() < InstanceLimits.WARM) {
+      json.writeNumberField("warmth", instance.warmth());
+    }
+    json.writeStringField("health", instance.health().name());
+    json.writeBooleanField("draining", instance.draining());
+    json.writeObjectFieldStart("attributes");
+    for (Map.Entry<String, String> attribute : instance.attributes().entrySet()) {
+      json.writeStringField(attribute.getKey(), attribute.getValue());
+    }
+    json.writeEndObject();
   }
 
   /**

@@ -63,6 +63,23 @@ public final class Workers {
   }
 
   /**
+   * Returns whether an instance has further workers. Otherwise a process can try the plain id at
+   * once, and needs {@link #place} only if that is taken. A failed read finds none, because the
+   * next write reports the reason.
+   */
+  public static CompletableFuture<Boolean> hasFurther(
+      QuorateClient client, String service, String id) {
+    String prefix = prefixOf(id);
+    return client
+        .childrenPageAsync(service, prefix, 1)
+        .handle(
+            (page, failure) ->
+                failure == null
+                    && !page.names().isEmpty()
+                    && page.names().get(0).startsWith(prefix));
+  }
+
+  /**
    * Finds the place of a process. If another address has the id, that place is taken.
    *
    * @param token distinguishes the process from the other workers
