@@ -76,8 +76,10 @@ public final class QuorateMain {
 
   /** SLF4J reads these properties when it creates the first logger. */
   private static void chooseLogging(Traits command) {
-    if (!command.logs() && System.getenv().getOrDefault("QUORATE_LOG", "").isEmpty()) {
-      System.setProperty("slf4j.provider", NoLogging.class.getName());
+    boolean runsServers = command.group() == Traits.Group.SERVERS && command.logs();
+    if (!runsServers && System.getenv().getOrDefault("QUORATE_LOG", "").isEmpty()) {
+      Class<?> provider = command.logs() ? LateLogging.class : NoLogging.class;
+      System.setProperty("slf4j.provider", provider.getName());
       System.setProperty("slf4j.internal.verbosity", "WARN");
     }
   }

@@ -33,6 +33,8 @@ class ArchiveClassesTest {
         .contains("picocli.CommandLine source: shared objects file", "ClientIo source")
         .doesNotContain("org.jline", "com.fasterxml");
 
+    assertThat(run(home, logged + "lock /a --connect 127.0.0.1:1 --timeout 1ms -- true || true"))
+        .contains("Acquisition source: shared objects file");
     // The server stops at once, because its input is empty.
     String server =
         "QUORATE_SERVER_ID=1 QUORATE_DATA_DIR=data QUORATE_CLIENT_PORT=0 QUORATE_ADMIN_PORT=0"

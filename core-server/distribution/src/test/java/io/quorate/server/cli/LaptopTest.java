@@ -99,6 +99,14 @@ class LaptopTest {
     }
   }
 
+  @Test
+  void toolThatRunsForLong_logsAnOutageInTheConfiguredFormat() throws Exception {
+    Process watch = start("watch", "/a", "--connect", "127.0.0.1:1", "--timeout", "60s");
+
+    assertThat(awaitLine(watch, "Z WARN +\\[quorate-client.* - (.*)"))
+        .startsWith("Client quorate has no connection and keeps trying: 127.0.0.1:1");
+  }
+
   /** Returns the first group of the first line of output that contains the pattern. */
   private static String awaitLine(Process process, String pattern) throws IOException {
     List<String> lines = new ArrayList<>();

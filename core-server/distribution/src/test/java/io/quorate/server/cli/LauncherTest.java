@@ -106,6 +106,12 @@ class LauncherTest {
   }
 
   @Test
+  void toolsThatHoldATree_keepTheOptimizingCompiler() throws Exception {
+    assertThat(run(Map.of(), "get", "/a")).contains("-XX:TieredStopAtLevel=1");
+    assertThat(run(Map.of(), "restore", "a")).doesNotContain("-XX:TieredStopAtLevel=1");
+  }
+
+  @Test
   void tools_verifyBytecode_andHaveFewFlags() throws Exception {
     assertThat(run(Map.of(), "get", "/a"))
         .filteredOn(flag -> flag.startsWith("-X"))

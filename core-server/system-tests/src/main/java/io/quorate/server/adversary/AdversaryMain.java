@@ -53,10 +53,9 @@ public final class AdversaryMain implements Callable<Integer> {
           "-XX:MaxInlineLevel=9",
           "-XX:InlineSmallCode=1000",
           "-XX:FreqInlineSize=150",
-          "-XX:Tier3InvocationThreshold=8",
-          "-XX:Tier3MinInvocationThreshold=4",
-          "-XX:Tier3CompileThreshold=100",
-          "-XX:Tier0InvokeNotifyFreqLog=2",
+          "-XX:Tier3InvocationThreshold=32",
+          "-XX:Tier3MinInvocationThreshold=16",
+          "-XX:Tier0InvokeNotifyFreqLog=4",
           "-XX:+ExitOnOutOfMemoryError");
 
   private static final String CONFIGURATION =

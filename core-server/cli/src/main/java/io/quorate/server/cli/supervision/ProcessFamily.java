@@ -43,7 +43,9 @@ final class ProcessFamily {
 
   /** Returns whether a process runs. Searches only when all known ones have ended. */
   boolean isRunning() {
-    return known.stream().anyMatch(ProcessFamily::isRunning) || !findRunning().isEmpty();
+    // Without a known process, a search has found none, and nobody is left who could fork.
+    return !known.isEmpty()
+        && (known.stream().anyMatch(ProcessFamily::isRunning) || !findRunning().isEmpty());
   }
 
   /** Searches all processes of the machine. */
