@@ -80,8 +80,7 @@ for jdk in 17 21 25; do
 done
 
 # These fail on a wrong answer, but not on a slow one. Read their tables.
-run benchmark 'measures the workloads with a target' 'debian etcd-server redis-server python3-{aiohttp,jwcrypto,kazoo,yaml}; PYTHON=/usr/bin/python3 dev benchmark --targets --dir ../benchmark'
-run benchmark-recipes 'measures counters, barriers, groups and caches' 'dev recipe-benchmark'
-run benchmark-queues 'measures the work queue' 'debian rabbitmq-server postgresql; dev queue-benchmark'
+run benchmark 'measures the workloads with a target' 'debian etcd-server postgresql rabbitmq-server redis-server python3-{aiohttp,jwcrypto,kazoo,yaml}; PYTHON=/usr/bin/python3 dev benchmark --targets --dir ../benchmark'
+run benchmark-recipes 'measures counters, barriers, groups, caches and a backlog' 'dev benchmark --dir ../benchmark {counter,value,ids,barrier,double-barrier,group,near-cache,downgrade}-{1,100} queue-backlog'
 run benchmark-tls 'measures writes with TLS' 'dev benchmark --dir ../benchmark --millis 5000 tls-16x32 tls-16x1 tls-1x1'
 run benchmark-disks 'measures four faults' 'dev benchmark --dir ../benchmark --rounds 1 disk-follower disk-leader disk-slow disks-stall'

@@ -10,6 +10,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -28,27 +29,6 @@ final class BenchmarkMain {
 
   private static final String SOAK = "writes-16x32";
   private static final long SOAK_INTERVAL_MILLIS = 30_000;
-
-  /** A smaller difference between two rounds is noise. */
-  private static final double FASTER = 1.05;
-
-  /** The JVM optimizes a method after at most so many calls ({@code Tier4CompileThreshold}). */
-  private static final long WARM_OPERATIONS = 15_000;
-
-  /** A slow workload counts as compiled after this many rounds, even with fewer operations. */
-  private static final int WARM_ROUNDS_MAX = 15;
-
-  /** The warm-up of new servers with a network, in rounds. */
-  private static final int FIRST_WARM_UP = 30;
-
-  /** The warm-up of their next workloads, which share most of their code with the first one. */
-  private static final int NEXT_WARM_UP = 15;
-
-  /** The warm-up for orders, in rounds. Their 192 threads leave the compilers little time. */
-  private static final int ORDERS_WARM_UP = 75;
-
-  /** The rounds of a fleet's warm-up. They are few, because real callers are new processes. */
-  private static final int FLEET_WARM_UP = 6;
 
   private static final long MILLIS = 2000;
   private static final long SHORT_MILLIS = 1000;
@@ -75,12 +55,6 @@ final class BenchmarkMain {
 
   /** The results of this run, together with those of earlier runs. */
   private Results stored = results;
-
-  /** Whether the servers with a network have had their first warm-up. */
-  private boolean warm;
-
-  /** Whether the workloads with a busy lock have had their common warm-up. */
-  private boolean busyWarm;
 
   private BenchmarkMain(PrintStream out) {
     this.out = out;
@@ -184,40 +158,14 @@ final class BenchmarkMain {
         all
             ? Workload.ALL.stream().filter(each -> each.group != Workload.Group.TLS).toList()
             : workloads;
-    Setup loopback = new Setup(znodes, Ensemble.FLAGS);
-    List<Workload> delayed = chosen.stream().filter(each -> each.group.isDelayed()).toList();
-    if (!delayed.isEmpty()) {
-      Network network = Network.calibrated();
-      long nanos = network.roundTripNanos();
-      progress("the round trip between the servers takes %.2f ms", nanos / 1e6);
-      results = results.withRoundTrip(nanos);
-      stored = stored.withRoundTrip(nanos);
-      measure("network", loopback.with(network), delayed);
+    Map<String, List<Workload>> byProcesses = new LinkedHashMap<>();
+    for (Workload each : chosen) {
+      // Each workload of a fleet gets new processes, because another one would add to its warm-up.
+      String name = each.group == Workload.Group.FLEET ? each.id : each.group.processes();
+      byProcesses.computeIfAbsent(name, any -> new ArrayList<>()).add(each);
     }
-    measure(
-        "loopback",
-        loopback,
-        chosen.stream()
-            .filter(each -> !each.group.isDelayed() && !each.group.isFleet())
-            .filter(each -> !each.group.hasSickDisks())
-            .toList());
-    List<Workload> sick = chosen.stream().filter(each -> each.group.hasSickDisks()).toList();
-    if (!sick.isEmpty()) {
-      Path classes = directory.resolve("disk-classes");
-      MethodProbes.writeSyncs(classes);
-      measure("disks", loopback.withProbes(classes), sick);
-    }
-    for (Workload.Group group : Workload.Group.values()) {
-      String name = group.name().toLowerCase(Locale.ROOT);
-      List<Workload> ofGroup = chosen.stream().filter(each -> each.group == group).toList();
-      if (group == Workload.Group.FLEET) {
-        // Each workload gets new processes, because an earlier one would add to its warm-up.
-        for (Workload workload : ofGroup) {
-          measure(name, loopback, List.of(workload));
-        }
-      } else if (group.isFleet()) {
-        measure(name, loopback, ofGroup);
-      }
+    for (Map.Entry<String, List<Workload>> each : byProcesses.entrySet()) {
+      measure(each.getKey(), setupOf(each.getValue().get(0).group), each.getValue());
     }
     out.printf(
         "%n%n%s%nAll figures are in %s.%n", Tables.of(results) + Target.table(results), file());
@@ -228,14 +176,33 @@ final class BenchmarkMain {
     return 1;
   }
 
+  private Setup setupOf(Workload.Group group) throws IOException, InterruptedException {
+    Setup loopback = new Setup(znodes, Ensemble.FLAGS);
+    if (group.hasSickDisks()) {
+      Path classes = directory.resolve("disk-classes");
+      MethodProbes.writeSyncs(classes);
+      return loopback.withProbes(classes);
+    }
+    if (!group.isDelayed()) {
+      return loopback;
+    }
+    Network network = Network.calibrated();
+    long nanos = network.roundTripNanos();
+    progress("the round trip between the servers takes %.2f ms", nanos / 1e6);
+    results = results.withRoundTrip(nanos);
+    stored = stored.withRoundTrip(nanos);
+    return loopback.with(network);
+  }
+
   private void measure(String name, Setup setup, List<Workload> chosen)
       throws IOException, InterruptedException {
     try (Processes processes = processes(name, setup)) {
+      WarmUp warmUp = new WarmUp(processes, millis, out);
       for (Workload workload : chosen) {
         progress(
             "%s, %d of %d: %s ", name, chosen.indexOf(workload) + 1, chosen.size(), workload.id);
         try {
-          Result result = measure(processes, setup, workload);
+          Result result = measure(processes, setup, warmUp, workload);
           results = results.with(result);
           stored = stored.with(result);
           stored.write(file());
@@ -259,7 +226,7 @@ final class BenchmarkMain {
     flags.add("-Xmx512m"); // the default of the start script
     try (Processes processes = processes("soak", new Setup(znodes, flags))) {
       out.print("warming up ");
-      warmUp(processes, Workload.of(SOAK), Side.QUORATE);
+      new WarmUp(processes, millis, out).before(Workload.of(SOAK), List.of(Side.QUORATE));
       int intervals = (int) (TimeUnit.MINUTES.toMillis(soakMinutes) / SOAK_INTERVAL_MILLIS);
       for (int interval = 1; interval <= intervals; interval++) {
         Measured measured =
@@ -325,7 +292,7 @@ final class BenchmarkMain {
             String.join(" ", Ensemble.FLAGS));
   }
 
-  private Result measure(Processes processes, Setup setup, Workload workload)
+  private Result measure(Processes processes, Setup setup, WarmUp warmUp, Workload workload)
       throws IOException, InterruptedException {
     List<Side> sides =
         shortForm && !Target.needsRivals(workload) ? List.of(Side.QUORATE) : workload.sides();
@@ -333,37 +300,7 @@ final class BenchmarkMain {
     sides.forEach(side -> measured.put(side, new ArrayList<>()));
     Result result = new Result(workload.id, measured);
     boolean cold = workload.group == Workload.Group.COLD;
-    if (workload.group.isBusy()) {
-      if (!busyWarm) {
-        // One side at a time, because a busy side leaves no processor for the compilers of another.
-        for (Side side : sides) {
-          int length = processes.hasRun(side) ? NEXT_WARM_UP : FIRST_WARM_UP;
-          processes.run(Workload.of(BusyWorkloads.WARM_UP), side, 0, millis * length);
-        }
-        busyWarm = true;
-      }
-    } else if (workload.group == Workload.Group.ORDERS) {
-      for (Side side : sides) {
-        processes.run(workload, side, 0, millis * ORDERS_WARM_UP);
-      }
-    } else if (workload.group == Workload.Group.FLEET) {
-      for (Side side : sides) {
-        for (int done = 0; done < FLEET_WARM_UP; done++) {
-          processes.run(FleetWorkloads.warmUp(done), side, -done, millis);
-        }
-      }
-    } else if (workload.group == Workload.Group.ASK) {
-      if (!processes.hasRun(Side.QUORATE)) {
-        processes.run(Workload.of(AskWorkloads.WARM_UP), Side.QUORATE, 0, millis * FIRST_WARM_UP);
-      }
-    } else if (workload.group.unit == Workload.Unit.RATE) {
-      for (Side side : sides) {
-        warmUp(processes, workload, side);
-      }
-    } else if (workload.group.isDelayed() && !cold) {
-      processes.warmUp(workload, sides, millis * (warm ? NEXT_WARM_UP : FIRST_WARM_UP));
-      warm = true;
-    }
+    warmUp.before(workload, sides);
     for (int round = 1; round <= rounds; round++) {
       for (Side side : sides) {
         measured
@@ -383,25 +320,6 @@ final class BenchmarkMain {
       throws IOException, InterruptedException {
     try (Processes fresh = processes("cold", setup)) {
       return fresh.run(workload, side, 1, millis);
-    }
-  }
-
-  /** Repeats a workload until the JVM has compiled it and it no longer becomes faster. */
-  private void warmUp(Processes processes, Workload workload, Side side)
-      throws IOException, InterruptedException {
-    double best = 0;
-    long operations = 0;
-    int steadyRounds = 0;
-    boolean compiled = false;
-    for (int done = 0; !compiled || steadyRounds < 2; done++) {
-      Measured measured = processes.run(workload, side, -done, millis);
-      operations += measured.count();
-      compiled = operations >= WARM_OPERATIONS || done + 1 >= WARM_ROUNDS_MAX;
-      double rate = measured.count() == 0 ? 0 : measured.perSecond();
-      steadyRounds = rate > best * FASTER ? 0 : steadyRounds + 1;
-      best = Math.max(best, rate);
-      out.print(".");
-      out.flush();
     }
   }
 

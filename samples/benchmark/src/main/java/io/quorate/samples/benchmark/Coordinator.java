@@ -47,7 +47,9 @@ interface Coordinator extends AutoCloseable {
   }
 
   /** Returns the lock at {@code path}, for the client with this number. */
-  Lock lock(int client, String path) throws Exception;
+  default Lock lock(int client, String path) throws Exception {
+    throw lacks("locks");
+  }
 
   /** Returns a lock that its client keeps after a release, if the library offers that. */
   default Lock cachedLock(int client, String path) throws Exception {
@@ -56,18 +58,20 @@ interface Coordinator extends AutoCloseable {
 
   /** Returns one permit of a semaphore, if the library has semaphores. */
   default Lock permit(int client, String path, int limit) throws Exception {
-    throw new UnsupportedOperationException(getClass().getSimpleName() + " has no semaphores.");
+    throw lacks("semaphores");
   }
 
   /**
    * Returns a writer on client 0 for a value that client 1 watches. Client 1 has read the present
    * value when this returns.
    */
-  Writer value(String path, Consumer<String> onChange) throws Exception;
+  default Writer value(String path, Consumer<String> onChange) throws Exception {
+    throw lacks("notifications");
+  }
 
   /** Returns a writer for a new plain znode. */
   default Writer writer(int client, String path) throws Exception {
-    throw new UnsupportedOperationException(getClass().getSimpleName() + " has no znodes.");
+    throw lacks("znodes");
   }
 
   /** One service as seen by one connected client. */
@@ -84,9 +88,22 @@ interface Coordinator extends AutoCloseable {
 
   /** Connects the client with this number, if the library offers discovery. */
   default Registry registry(int client, String service) throws Exception {
-    throw new UnsupportedOperationException(getClass().getSimpleName() + " has no discovery.");
+    throw lacks("discovery");
+  }
+
+  /** Opens a new work queue. */
+  default QueueSide queue(String name) throws Exception {
+    throw lacks("queues");
+  }
+
+  default SharedRecipes sharedRecipes() {
+    throw lacks("counters");
+  }
+
+  private UnsupportedOperationException lacks(String what) {
+    return new UnsupportedOperationException(getClass().getSimpleName() + " has no " + what + ".");
   }
 
   @Override
-  void close();
+  default void close() {}
 }

@@ -259,6 +259,16 @@ class CuratorContender implements TreeCoordinator {
   }
 
   @Override
+  public QueueSide queue(String name) throws Exception {
+    return new CuratorQueueSide(this, "/queues/" + name);
+  }
+
+  @Override
+  public SharedRecipes sharedRecipes() {
+    return new CuratorRecipes(this);
+  }
+
+  @Override
   public void close() {
     clients.forEach(CuratorFramework::close);
   }

@@ -6,13 +6,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.queue.DistributedQueue;
 import org.apache.curator.framework.recipes.queue.QueueBuilder;
 import org.apache.curator.framework.recipes.queue.QueueConsumer;
 import org.apache.curator.framework.recipes.queue.QueueSerializer;
 import org.apache.curator.framework.state.ConnectionState;
-import org.apache.curator.retry.RetryOneTime;
 import org.apache.curator.utils.CloseableUtils;
 
 /** Curator's queue on ZooKeeper, with the locks that keep an item until it is consumed. */
@@ -30,35 +28,29 @@ final class CuratorQueueSide implements QueueSide {
         }
       };
 
-  private final List<CuratorFramework> clients = new ArrayList<>();
+  private final CuratorContender clients;
+  private final String path;
   private final List<DistributedQueue<byte[]>> producers = new ArrayList<>();
   private final ExecutorService handlers = Executors.newFixedThreadPool(CLIENTS * HANDLERS);
 
-  CuratorQueueSide(String servers) throws Exception {
-    for (int i = 0; i < 2 * CLIENTS; i++) {
-      clients.add(CuratorFrameworkFactory.newClient(servers, new RetryOneTime(100)));
-      clients.get(i).start();
-    }
+  CuratorQueueSide(CuratorContender clients, String path) throws Exception {
+    this.clients = clients;
+    this.path = path;
     for (int i = 0; i < CLIENTS; i++) {
-      producers.add(start(clients.get(i), null));
+      producers.add(start(clients.curator(i), null));
     }
   }
 
   private DistributedQueue<byte[]> start(CuratorFramework client, QueueConsumer<byte[]> consumer)
       throws Exception {
     DistributedQueue<byte[]> queue =
-        QueueBuilder.builder(client, consumer, BYTES, "/queue/items")
-            .lockPath("/queue/locks")
+        QueueBuilder.builder(client, consumer, BYTES, path + "/items")
+            .lockPath(path + "/locks")
             .putInBackground(false)
             .executor(handlers)
             .buildQueue();
     queue.start();
     return queue;
-  }
-
-  @Override
-  public String title() {
-    return "Curator";
   }
 
   /** Curator's own batch is one item for one consumer, so this puts them one by one. */
@@ -82,8 +74,8 @@ final class CuratorQueueSide implements QueueSide {
           public void stateChanged(CuratorFramework client, ConnectionState state) {}
         };
     List<DistributedQueue<byte[]>> started = new ArrayList<>();
-    for (CuratorFramework client : clients.subList(CLIENTS, clients.size())) {
-      started.add(start(client, consumer));
+    for (int i = CLIENTS; i < 2 * CLIENTS; i++) {
+      started.add(start(clients.curator(i), consumer));
     }
     return () -> started.forEach(CloseableUtils::closeQuietly);
   }
@@ -91,7 +83,6 @@ final class CuratorQueueSide implements QueueSide {
   @Override
   public void close() {
     producers.forEach(CloseableUtils::closeQuietly);
-    clients.forEach(CuratorFramework::close);
     handlers.shutdown();
   }
 }

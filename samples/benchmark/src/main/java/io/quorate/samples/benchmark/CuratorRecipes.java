@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.RetryPolicy;
 import org.apache.curator.framework.recipes.atomic.AtomicValue;
 import org.apache.curator.framework.recipes.atomic.CachedAtomicLong;
@@ -19,7 +18,7 @@ import org.apache.curator.framework.recipes.nodes.GroupMember;
 import org.apache.curator.retry.BoundedExponentialBackoffRetry;
 import org.apache.zookeeper.KeeperException;
 
-/** Curator's side of {@link RecipeBenchmark}. */
+/** Curator's side of {@link SharedWorkloads}. */
 final class CuratorRecipes implements SharedRecipes {
   private static final long ROUND_SECONDS_MAX = 5;
 
@@ -27,15 +26,15 @@ final class CuratorRecipes implements SharedRecipes {
   private static final RetryPolicy CONFLICTS = new BoundedExponentialBackoffRetry(2, 200, 29);
 
   private final CuratorContender clients;
-  private final AtomicInteger timeouts = new AtomicInteger();
+  private volatile boolean hasHung;
 
-  CuratorRecipes(List<String> servers) {
-    clients = new CuratorContender(servers);
+  CuratorRecipes(CuratorContender clients) {
+    this.clients = clients;
   }
 
-  /** Returns how many members of a double barrier have given up so far. */
-  int timeouts() {
-    return timeouts.get();
+  @Override
+  public boolean hasHung() {
+    return hasHung;
   }
 
   private static Crowd.Operation untilSucceeded(Callable<AtomicValue<?>> attempt) {
@@ -65,7 +64,7 @@ final class CuratorRecipes implements SharedRecipes {
         () -> {
           byte[] before = value.get().postValue();
           return value.compareAndSet(
-              before, RecipeBenchmark.successor(new String(before, UTF_8)).getBytes(UTF_8));
+              before, SharedRecipes.successor(new String(before, UTF_8)).getBytes(UTF_8));
         });
   }
 
@@ -88,7 +87,7 @@ final class CuratorRecipes implements SharedRecipes {
     // A member can miss the beginning of its round, and all would then wait for ever.
     boolean hasEntered = barrier.enter(ROUND_SECONDS_MAX, TimeUnit.SECONDS);
     if (!barrier.leave(ROUND_SECONDS_MAX, TimeUnit.SECONDS) || !hasEntered) {
-      timeouts.incrementAndGet();
+      hasHung = true;
     }
   }
 
@@ -144,10 +143,5 @@ final class CuratorRecipes implements SharedRecipes {
       lock.writeLock().release();
       lock.readLock().release();
     };
-  }
-
-  @Override
-  public void close() {
-    clients.close();
   }
 }

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The servers of one side: three, or one Redis. They end with this process. */
+/** The servers of one side: three, or one Redis or PostgreSQL. They end with this process. */
 final class Ensemble implements AutoCloseable {
   /**
    * JVM options of all servers: those of Quorate's start script, with a heap for a million znodes.
@@ -43,10 +43,9 @@ final class Ensemble implements AutoCloseable {
           "-XX:MaxInlineLevel=9",
           "-XX:InlineSmallCode=1000",
           "-XX:FreqInlineSize=150",
-          "-XX:Tier3InvocationThreshold=8",
-          "-XX:Tier3MinInvocationThreshold=4",
-          "-XX:Tier3CompileThreshold=100",
-          "-XX:Tier0InvokeNotifyFreqLog=2");
+          "-XX:Tier3InvocationThreshold=32",
+          "-XX:Tier3MinInvocationThreshold=16",
+          "-XX:Tier0InvokeNotifyFreqLog=4");
 
   private static final int SERVERS = 3;
   private static final long ENDING_SECONDS = 10;
@@ -57,7 +56,7 @@ final class Ensemble implements AutoCloseable {
   private final Side side;
   private final Path directory;
   private final Setup setup;
-  private final List<Closeable> relays = new ArrayList<>();
+  private final List<Closeable> helpers = new ArrayList<>();
   private final List<Ports> ports;
   private final Process[] processes;
 
@@ -66,7 +65,7 @@ final class Ensemble implements AutoCloseable {
     this.side = side;
     this.directory = directory;
     this.setup = setup;
-    processes = new Process[side == Side.REDISSON ? 1 : SERVERS];
+    processes = new Process[side == Side.REDISSON || side == Side.DB_SCHEDULER ? 1 : SERVERS];
     Iterator<Integer> free = FreePorts.find(3 * SERVERS).iterator();
     ports =
         Stream.generate(() -> new Ports(free.next(), free.next(), free.next()))
@@ -77,9 +76,14 @@ final class Ensemble implements AutoCloseable {
     }
     if (setup.network().isPresent()) {
       for (Ports each : ports) {
-        relays.add(setup.network().get().relay(each.peer()));
-        relays.add(setup.network().get().relay(each.election()));
+        helpers.add(setup.network().get().relay(each.peer()));
+        helpers.add(setup.network().get().relay(each.election()));
       }
+    }
+    if (side == Side.RABBITMQ) {
+      Process names =
+          RabbitQueueSide.startNames(Files.createDirectories(directory), ports.get(0).election());
+      helpers.add(names.getOutputStream());
     }
     for (int i = 0; i < processes.length; i++) {
       start(i);
@@ -90,6 +94,7 @@ final class Ensemble implements AutoCloseable {
   private void start(int index) throws IOException, InterruptedException {
     Path home = Files.createDirectories(directory.resolve("server-" + (index + 1)));
     Path log = home.resolve(ServerProcess.LOG_FILE);
+    Ports own = ports.get(index);
     processes[index] =
         switch (side) {
           case ZOOKEEPER, ZOOKEEPER_TLS ->
@@ -97,6 +102,14 @@ final class Ensemble implements AutoCloseable {
           case QUORATE, QUORATE_EMPTY, QUORATE_TLS -> startQuorate(home, index);
           case ETCD -> NativeServer.ETCD.start(etcd(home, index), log);
           case REDISSON -> NativeServer.REDIS.start(redis(home), log);
+          case RABBITMQ ->
+              RabbitQueueSide.startNode(
+                  directory.toAbsolutePath(),
+                  index,
+                  own.client(),
+                  own.peer(),
+                  ports.get(0).election());
+          case DB_SCHEDULER -> SchedulerQueueSide.startServer(own.client(), log);
           case LIMIT -> side.start(setup, setup.serverFlags(), limit(home, index), log);
           default -> throw new IllegalArgumentException(side + " has no servers of its own");
         };
@@ -109,7 +122,7 @@ final class Ensemble implements AutoCloseable {
       } else if (side == Side.REDISSON) {
         NativeServer.awaitService(
             address, () -> new Socket(Network.NEAR, ports.get(0).client()).close());
-      } else {
+      } else if (side != Side.RABBITMQ && side != Side.DB_SCHEDULER) { // Their starts have waited.
         RawConnection.open(address, 1).close();
       }
     }
@@ -375,8 +388,8 @@ final class Ensemble implements AutoCloseable {
     for (Process process : processes) {
       end(process);
     }
-    for (Closeable relay : relays) {
-      relay.close();
+    for (Closeable helper : helpers) {
+      helper.close();
     }
   }
 

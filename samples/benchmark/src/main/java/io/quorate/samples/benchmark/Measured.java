@@ -49,6 +49,18 @@ record Measured(
         heapBytes);
   }
 
+  Measured withLatencies(Measured other) {
+    return new Measured(
+        count,
+        failed,
+        nanos,
+        other.medianNanos,
+        other.slowNanos,
+        other.longestNanos,
+        cpuNanos,
+        heapBytes);
+  }
+
   Measured withHeap(long bytes) {
     return new Measured(
         count, failed, nanos, medianNanos, slowNanos, longestNanos, cpuNanos, bytes);

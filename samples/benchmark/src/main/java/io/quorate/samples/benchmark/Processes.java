@@ -92,7 +92,7 @@ final class Processes implements AutoCloseable {
       load.result();
       return ensemble.killAndStartAll();
     }
-    if (workload.group.unit == Workload.Unit.HEAP) {
+    if (workload.group.unit == Workload.Unit.HEAP || workload.group == Workload.Group.BACKLOG) {
       return load.result().withHeap(ensemble.heapBytes() / setup.znodes());
     }
     try (Ensemble.Repair repair = ensemble.fail(workload.fault)) {

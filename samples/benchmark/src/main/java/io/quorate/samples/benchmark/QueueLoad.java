@@ -1,17 +1,12 @@
 package io.quorate.samples.benchmark;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /** The consumers of one side, with the producers that feed them. */
 final class QueueLoad implements AutoCloseable {
@@ -40,59 +35,40 @@ final class QueueLoad implements AutoCloseable {
             });
   }
 
-  String title() {
-    return side.title();
-  }
-
-  /** Returns the mean of the items that were put and handled in a second. */
-  double rate(int producers, int batch, Duration length) throws Exception {
+  /** Counts the mean of the items that were put and of those that were handled. */
+  Measured rate(int producers, int batch, long nanos) throws Exception {
     List<byte[]> items = Collections.nCopies(batch, payload);
-    LongAdder put = new LongAdder();
     long before = handled.sum();
-    long start = System.nanoTime();
-    List<Callable<Boolean>> loops = new ArrayList<>();
-    for (int i = 0; i < producers; i++) {
-      int producer = i;
-      loops.add(
-          () -> {
-            while (System.nanoTime() - start < length.toNanos()) {
-              take(batch);
-              side.put(producer, items);
-              put.add(batch);
-            }
-            return true;
-          });
-    }
-    ExecutorService threads = Executors.newFixedThreadPool(producers);
-    try {
-      for (Future<Boolean> loop : threads.invokeAll(loops)) {
-        loop.get();
-      }
-    } finally {
-      threads.shutdown();
-    }
+    Measured puts =
+        Crowd.run(
+            nanos,
+            IntStream.range(0, producers)
+                .<Crowd.Operation>mapToObj(
+                    producer ->
+                        () -> {
+                          take(batch);
+                          side.put(producer, items);
+                        })
+                .toList());
     // With a backlog, the two numbers can differ by more than the producers' lead.
-    double rate = (put.sum() + handled.sum() - before) / 2.0 * 1e9 / (System.nanoTime() - start);
+    long count = (puts.count() * batch + handled.sum() - before) / 2;
     awaitConsumers();
-    return rate;
+    return new Measured(count, 0, puts.nanos(), 0, 0, 0, 0, 0);
   }
 
-  /** Returns the median time in ms from the call of a put to the start of an idle handler. */
-  double idleMillis(Duration length) throws Exception {
-    List<Double> millis = new ArrayList<>();
-    for (long start = System.nanoTime(); System.nanoTime() - start < length.toNanos(); ) {
+  /** Measures from the call of a put to the start of an idle handler. */
+  Measured idle(long nanos) throws Exception {
+    Recorder recorder = new Recorder();
+    long start = System.nanoTime();
+    for (int put = 0; put == 0 || System.nanoTime() - start < nanos; put++) {
       LockSupport.parkNanos(IDLE_NANOS);
       take(1);
       long putNanos = System.nanoTime();
-      side.put(millis.size() % QueueSide.CLIENTS, List.of(payload));
+      side.put(put % QueueSide.CLIENTS, List.of(payload));
       awaitConsumers();
-      millis.add((lastStartNanos - putNanos) / 1e6);
+      recorder.add(putNanos, lastStartNanos);
     }
-    return median(millis);
-  }
-
-  static double median(List<Double> values) {
-    return values.stream().sorted().toList().get(values.size() / 2);
+    return recorder.measured();
   }
 
   private void awaitConsumers() throws InterruptedException {
@@ -102,7 +78,7 @@ final class QueueLoad implements AutoCloseable {
 
   private void take(int items) throws InterruptedException {
     if (!room.tryAcquire(items, 2, TimeUnit.MINUTES)) {
-      throw new IllegalStateException(side.title() + " does not deliver its items");
+      throw new IllegalStateException("The queue does not deliver its items.");
     }
   }
 

@@ -3,15 +3,13 @@ package io.quorate.samples.benchmark;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One contestant of {@link QueueBenchmark}: a queue with its servers and clients. */
+/** A queue of one library, for one round of the {@link QueueWorkloads}. */
 interface QueueSide extends AutoCloseable {
   /** The number of connections for producers, and of consumers. */
   int CLIENTS = 4;
 
   /** The handlers of one consumer. */
   int HANDLERS = 5;
-
-  String title();
 
   /** Returns when the items are durable. Each producer calls this from its own thread. */
   void put(int producer, List<byte[]> items) throws Exception;

@@ -237,6 +237,16 @@ final class QuorateContender implements TreeCoordinator {
   }
 
   @Override
+  public QueueSide queue(String name) {
+    return new QuorateQueueSide(this, "/queues/" + name, QueueSide.CLIENTS, QueueSide.CLIENTS);
+  }
+
+  @Override
+  public SharedRecipes sharedRecipes() {
+    return new QuorateRecipes(this);
+  }
+
+  @Override
   public void close() {
     clients.forEach(QuorateClient::close);
     fleet.forEach(QuorateClient::close);

@@ -1,10 +1,10 @@
 package io.quorate.samples.benchmark;
 
-import io.quorate.Quorate;
 import io.quorate.recipes.Codec;
 import io.quorate.recipes.queue.QueueConsumer;
 import io.quorate.recipes.queue.WorkQueue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -15,35 +15,32 @@ import java.util.function.Consumer;
 final class QuorateQueueSide implements QueueSide {
   private static final long CAPACITY = 2_000_000;
 
-  private final String servers;
-  private final String path;
+  private static final int FILL_BATCH = 2_000;
+
   private final int consumers;
-  private final List<Quorate> clients = new ArrayList<>();
   private final List<WorkQueue<byte[]>> producers = new ArrayList<>();
   private final List<WorkQueue<byte[]>> consuming = new ArrayList<>();
   private final ExecutorService handlers = Executors.newFixedThreadPool(CLIENTS * HANDLERS);
 
-  QuorateQueueSide(String servers, String path, int consumers, int consumingClients) {
-    this.servers = servers;
-    this.path = path;
+  QuorateQueueSide(QuorateContender clients, String path, int consumers, int consumingClients) {
     this.consumers = consumers;
-    for (int i = 0; i < CLIENTS; i++) {
-      producers.add(connect());
-    }
-    for (int i = 0; i < consumingClients; i++) {
-      consuming.add(connect());
+    for (int i = 0; i < CLIENTS + consumingClients; i++) {
+      (i < CLIENTS ? producers : consuming)
+          .add(
+              clients
+                  .recipes(i)
+                  .queue(path, Codec.BYTES)
+                  .capacity(CAPACITY)
+                  .capacityBytes(1L << 30));
     }
   }
 
-  private WorkQueue<byte[]> connect() {
-    Quorate quorate = Quorate.connect(servers);
-    clients.add(quorate);
-    return quorate.queue(path, Codec.BYTES).capacity(CAPACITY).capacityBytes(1L << 30);
-  }
-
-  @Override
-  public String title() {
-    return "Quorate";
+  /** Puts items until at least so many are ready. */
+  void fill(int size) throws InterruptedException {
+    List<byte[]> batch = Collections.nCopies(FILL_BATCH, new byte[QueueLoad.ITEM_BYTES]);
+    for (long ready = producers.get(0).sizes().ready(); ready < size; ready += FILL_BATCH) {
+      put((int) (ready / FILL_BATCH), batch);
+    }
   }
 
   @Override
@@ -68,7 +65,6 @@ final class QuorateQueueSide implements QueueSide {
 
   @Override
   public void close() {
-    clients.forEach(Quorate::close);
     handlers.shutdown();
   }
 }

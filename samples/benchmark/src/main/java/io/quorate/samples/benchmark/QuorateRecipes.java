@@ -1,6 +1,5 @@
 package io.quorate.samples.benchmark;
 
-import io.quorate.Quorate;
 import io.quorate.client.CreateOptions;
 import io.quorate.client.NoNodeException;
 import io.quorate.recipes.Codec;
@@ -11,51 +10,47 @@ import io.quorate.recipes.group.Group;
 import io.quorate.recipes.lock.DistributedReadWriteLock;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
 
-/** Quorate's side of {@link RecipeBenchmark}. */
+/** Quorate's side of {@link SharedWorkloads}. */
 final class QuorateRecipes implements SharedRecipes {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private final List<Quorate> clients;
+  private final QuorateContender clients;
 
-  QuorateRecipes(List<String> servers, int count) {
-    clients =
-        IntStream.range(0, count)
-            .mapToObj(i -> Quorate.connect(servers.get(i % servers.size())))
-            .toList();
+  QuorateRecipes(QuorateContender clients) {
+    this.clients = clients;
   }
 
   @Override
   public Crowd.Operation increment(int client, String path) {
-    return clients.get(client).atomicLong(path)::incrementAndGet;
+    return clients.recipes(client).atomicLong(path)::incrementAndGet;
   }
 
   @Override
   public Crowd.Operation updateValue(int client, String path) {
-    DistributedValue<String> value = clients.get(client).atomicValue(path, String.class, "0");
-    return () -> value.updateAndGet(RecipeBenchmark::successor);
+    DistributedValue<String> value = clients.recipes(client).atomicValue(path, String.class, "0");
+    return () -> value.updateAndGet(SharedRecipes::successor);
   }
 
   @Override
   public Crowd.Operation nextId(int client, String path, int blockSize) {
-    return clients.get(client).ids(path, blockSize)::next;
+    return clients.recipes(client).ids(path, blockSize)::next;
   }
 
   @Override
   public Gate barrier(int client, String path) {
-    DistributedBarrier barrier = clients.get(client).barrier(path);
+    DistributedBarrier barrier = clients.recipes(client).barrier(path);
     return new Gate(barrier::set, barrier::remove, () -> barrier.await(TIMEOUT));
   }
 
   @Override
   public void enterAndLeave(int client, String path, int size) throws InterruptedException {
-    clients.get(client).doubleBarrier(path, size).enter(TIMEOUT).leave(TIMEOUT);
+    clients.recipes(client).doubleBarrier(path, size).enter(TIMEOUT).leave(TIMEOUT);
   }
 
   @Override
   public View<List<String>> member(int client, String path, String id) throws InterruptedException {
-    Group<String> group = clients.get(client).group(path, String.class).join(id, "").start();
+    Group<String> group = clients.recipes(client).group(path, String.class).join(id, "").start();
     group.await(TIMEOUT);
     return new View<>() {
       @Override
@@ -72,7 +67,7 @@ final class QuorateRecipes implements SharedRecipes {
 
   @Override
   public View<String> cached(int client, String path, String key) {
-    NearCache<String> cache = clients.get(client).nearCache(path, String.class).start();
+    NearCache<String> cache = clients.recipes(client).nearCache(path, String.class).start();
     return new View<>() {
       @Override
       public String get() throws InterruptedException {
@@ -90,20 +85,15 @@ final class QuorateRecipes implements SharedRecipes {
   public void write(String path, String text) throws InterruptedException {
     byte[] data = Codec.TEXT.encode(text);
     try {
-      clients.get(0).client().set(path, data);
+      clients.recipes(0).client().set(path, data);
     } catch (NoNodeException first) {
-      clients.get(0).client().create(path, data, CreateOptions.DEFAULT.withParents());
+      clients.recipes(0).client().create(path, data, CreateOptions.DEFAULT.withParents());
     }
   }
 
   @Override
   public Crowd.Operation downgrade(int client, String path) {
-    DistributedReadWriteLock lock = clients.get(client).readWriteLock(path);
+    DistributedReadWriteLock lock = clients.recipes(client).readWriteLock(path);
     return () -> lock.writeLock().acquire(TIMEOUT).downgrade().close();
-  }
-
-  @Override
-  public void close() {
-    clients.forEach(Quorate::close);
   }
 }

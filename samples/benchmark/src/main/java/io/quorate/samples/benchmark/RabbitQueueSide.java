@@ -1,10 +1,10 @@
 package io.quorate.samples.benchmark;
 
+import com.rabbitmq.client.Address;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
-import io.quorate.server.embedded.FreePorts;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -20,36 +20,39 @@ final class RabbitQueueSide implements QueueSide {
   private static final NativeServer NAMES = new NativeServer("epmd", "rabbitmq-server");
   private static final NativeServer ENV = new NativeServer("env", "coreutils");
   private static final String QUEUE = "work";
-  private static final int NODES = 3;
 
   /** About as many as a consumer of Quorate takes ahead. */
   private static final int PREFETCH = 120;
 
-  private final List<Process> processes = new ArrayList<>();
   private final List<Connection> connections = new ArrayList<>();
   private final Map<Integer, Channel> producers = new ConcurrentHashMap<>();
 
-  RabbitQueueSide(Path directory) throws Exception {
-    Path home = Files.createDirectories(directory).toAbsolutePath();
-    List<Integer> ports = FreePorts.find(2 * NODES + 1);
-    int names = ports.get(2 * NODES);
-    processes.add(
-        NAMES.start(List.of("-address", Network.NEAR, "-port", "" + names), home.resolve("log")));
-    for (int node = 0; node < NODES; node++) {
-      startNode(home, node, ports.get(node), ports.get(NODES + node), names);
+  /** The library, which connects anew for each queue. */
+  record Library(List<String> servers) implements Coordinator {
+    @Override
+    public QueueSide queue(String name) throws Exception {
+      return new RabbitQueueSide(servers);
     }
+  }
+
+  private RabbitQueueSide(List<String> servers) throws Exception {
     for (int i = 0; i < 2 * CLIENTS; i++) {
-      ConnectionFactory factory = new ConnectionFactory();
-      factory.setHost(Network.NEAR);
-      factory.setPort(ports.get(i % NODES));
-      connections.add(factory.newConnection());
+      connections.add(
+          new ConnectionFactory()
+              .newConnection(Address.parseAddresses(servers.get(i % servers.size()))));
     }
     try (Channel channel = connections.get(0).createChannel()) {
       channel.queueDeclare(QUEUE, true, false, false, Map.of("x-queue-type", "quorum"));
     }
   }
 
-  private void startNode(Path home, int node, int port, int peerPort, int names)
+  /** Starts the program through which the nodes find each other. */
+  static Process startNames(Path home, int port) throws IOException, InterruptedException {
+    return NAMES.start(List.of("-address", Network.NEAR, "-port", "" + port), home.resolve("log"));
+  }
+
+  /** Starts a node, and waits for it, because the next one joins it. All have the same home. */
+  static Process startNode(Path home, int node, int port, int peerPort, int names)
       throws IOException, InterruptedException {
     Path config = home.resolve("node" + node + ".conf");
     Files.writeString(
@@ -74,13 +77,9 @@ final class RabbitQueueSide implements QueueSide {
             "RABBITMQ_ALLOW_INPUT=1", // so that the script does not fork
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-noinput -start_epmd false",
             "/usr/lib/rabbitmq/bin/rabbitmq-server");
-    processes.add(ENV.start(command, home.resolve("log")));
+    Process process = ENV.start(command, home.resolve("log"));
     NativeServer.awaitService("RabbitMQ", () -> new Socket(Network.NEAR, port).close());
-  }
-
-  @Override
-  public String title() {
-    return "RabbitMQ";
+    return process;
   }
 
   @Override
@@ -123,10 +122,8 @@ final class RabbitQueueSide implements QueueSide {
   }
 
   @Override
-  public void close() throws IOException, InterruptedException {
+  public void close() throws IOException {
+    connections.get(0).createChannel().queueDelete(QUEUE);
     connections.forEach(Connection::abort);
-    for (Process process : processes) {
-      Ensemble.end(process);
-    }
   }
 }

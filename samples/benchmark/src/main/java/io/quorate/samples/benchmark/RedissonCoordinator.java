@@ -2,7 +2,6 @@ package io.quorate.samples.benchmark;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
@@ -46,11 +45,6 @@ final class RedissonCoordinator implements Coordinator {
         lock.unlock();
       }
     };
-  }
-
-  @Override
-  public Writer value(String path, Consumer<String> onChange) {
-    throw new UnsupportedOperationException("the benchmark measures only the locks of Redisson");
   }
 
   @Override

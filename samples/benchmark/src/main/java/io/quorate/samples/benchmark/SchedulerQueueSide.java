@@ -8,9 +8,7 @@ import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.zaxxer.hikari.HikariDataSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,48 +25,47 @@ final class SchedulerQueueSide implements QueueSide {
         picked BOOLEAN NOT NULL, picked_by TEXT, last_success TIMESTAMPTZ, last_failure TIMESTAMPTZ,
         consecutive_failures INT, last_heartbeat TIMESTAMPTZ, version BIGINT NOT NULL, priority SMALLINT,
         PRIMARY KEY (task_name, task_instance));
-      CREATE INDEX ON scheduled_tasks (execution_time)
+      CREATE INDEX ON scheduled_tasks (execution_time);
+      CREATE USER benchmark SUPERUSER PASSWORD 'benchmark'
       """;
 
   /** Its default is 10 s. */
   private static final Duration POLLING = Duration.ofMillis(20);
 
-  private final Process server;
   private final HikariDataSource database = new HikariDataSource();
   private final AtomicLong ids = new AtomicLong();
   private final OneTimeTask<byte[]> task;
   private final SchedulerClient client;
   private volatile Consumer<byte[]> handler = item -> {};
 
-  SchedulerQueueSide() throws IOException, SQLException {
-    // Debian's script runs a command beside a new server, which it removes afterwards.
-    String announce = "echo at $PGPORT $PGUSER $PGPASSWORD; cat";
-    server =
-        new ProcessBuilder("pg_virtualenv", "-t", "-o", "fsync=on", "sh", "-c", announce).start();
-    String[] access =
-        server
-            .inputReader(StandardCharsets.UTF_8)
-            .lines()
-            .filter(line -> line.startsWith("at "))
-            .findFirst()
-            .orElseThrow(() -> new IOException("pg_virtualenv has started no PostgreSQL"))
-            .split(" ", -1);
-    database.setJdbcUrl("jdbc:postgresql://127.0.0.1:" + access[1] + "/postgres");
-    database.setUsername(access[2]);
-    database.setPassword(access[3]);
-    database.setMaximumPoolSize(60);
-    try (Connection connection = database.getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute(TABLE);
+  /** The library, which connects anew for each queue. */
+  record Library(List<String> servers) implements Coordinator {
+    @Override
+    public QueueSide queue(String name) {
+      return new SchedulerQueueSide(servers.get(0), name);
     }
-    task =
-        Tasks.oneTime("work", byte[].class).execute((it, context) -> handler.accept(it.getData()));
-    client = SchedulerClient.Builder.create(database, task).build();
   }
 
-  @Override
-  public String title() {
-    return "db-scheduler";
+  /** Starts PostgreSQL with Debian's script, which removes it when its input closes. */
+  static Process startServer(int port, Path log) throws IOException {
+    String script = "psql -c \"$0\" && echo ready && cat";
+    ProcessBuilder command =
+        new ProcessBuilder("pg_virtualenv", "-t", "-o", "fsync=on", "sh", "-c", script, TABLE);
+    command.environment().put("PGPORT", Integer.toString(port));
+    Process server = command.redirectError(log.toFile()).start();
+    if (server.inputReader(StandardCharsets.UTF_8).lines().noneMatch("ready"::equals)) {
+      throw new IOException("pg_virtualenv has started no PostgreSQL; see " + log);
+    }
+    return server;
+  }
+
+  private SchedulerQueueSide(String server, String name) {
+    database.setJdbcUrl("jdbc:postgresql://" + server + "/postgres");
+    database.setUsername("benchmark");
+    database.setPassword("benchmark");
+    database.setMaximumPoolSize(60);
+    task = Tasks.oneTime(name, byte[].class).execute((it, context) -> handler.accept(it.getData()));
+    client = SchedulerClient.Builder.create(database, task).build();
   }
 
   @Override
@@ -92,8 +89,7 @@ final class SchedulerQueueSide implements QueueSide {
   }
 
   @Override
-  public void close() throws IOException, InterruptedException {
+  public void close() {
     database.close();
-    Ensemble.end(server);
   }
 }

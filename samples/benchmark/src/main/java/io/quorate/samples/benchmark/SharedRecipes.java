@@ -2,8 +2,8 @@ package io.quorate.samples.benchmark;
 
 import java.util.List;
 
-/** The recipes of {@link RecipeBenchmark} in one library. Each call is for one numbered client. */
-interface SharedRecipes extends AutoCloseable {
+/** The recipes of {@link SharedWorkloads} in one library. Each call is for one numbered client. */
+interface SharedRecipes {
   /** A barrier that one client closes and opens. */
   record Gate(Crowd.Operation close, Crowd.Operation open, Crowd.Operation pass) {}
 
@@ -37,6 +37,12 @@ interface SharedRecipes extends AutoCloseable {
   /** Takes a write lock, makes it a read lock, and releases that. */
   Crowd.Operation downgrade(int client, String path) throws Exception;
 
-  @Override
-  void close();
+  /** Returns whether a call has given up waiting. */
+  default boolean hasHung() {
+    return false;
+  }
+
+  static String successor(String number) {
+    return Long.toString(Long.parseLong(number) + 1);
+  }
 }

@@ -23,6 +23,9 @@ enum Side {
   ETCD("etcd"),
   /** One Redis without replica, sync or delay. */
   REDISSON("Redisson"),
+  RABBITMQ("RabbitMQ"),
+  /** One PostgreSQL without a replica. */
+  DB_SCHEDULER("db-scheduler"),
   /** Servers of its own, which never get the many znodes. */
   QUORATE_EMPTY("Quorate with an empty tree"),
   ZOOKEEPER_ON_QUORATE("ZooKeeper's client on Quorate"),
@@ -67,6 +70,8 @@ enum Side {
           new ZooKeeperContender(servers);
       case CURATOR -> new CuratorContender(servers);
       case REDISSON -> new RedissonCoordinator(servers);
+      case RABBITMQ -> new RabbitQueueSide.Library(servers);
+      case DB_SCHEDULER -> new SchedulerQueueSide.Library(servers);
       case HTTP -> new HttpCoordinator(servers);
       case ETCD -> new EtcdCoordinator(servers);
       case QUORATE, QUORATE_EMPTY, QUORATE_TLS, LIMIT -> new QuorateContender(servers);
@@ -75,7 +80,11 @@ enum Side {
 
   /** Asks the server with this address for clients whether it leads. */
   boolean isLeader(String address) throws IOException {
-    return this == ETCD ? Etcd.isLeader(address) : RawConnection.isLeader(address);
+    return switch (this) {
+      case ETCD -> Etcd.isLeader(address);
+      case RABBITMQ -> false; // each queue has its own leader
+      default -> RawConnection.isLeader(address);
+    };
   }
 
   /**

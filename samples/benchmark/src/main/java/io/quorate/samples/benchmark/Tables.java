@@ -82,6 +82,14 @@ final class Tables {
           new Detail("ms per reader", "%.2f", each -> each.nanos() / 1e6 / each.count()),
           new Detail("CPU ms per reader", "%.2f", each -> each.cpuNanos() / 1e6 / each.count()));
     }
+    if (group == Group.BACKLOG) {
+      return List.of(
+          new Detail("lock: median ms", "%.1f", MEDIAN.value()),
+          new Detail("heap of a server, bytes per item", "%.0f", Measured::heapBytes));
+    }
+    if (group == Group.QUEUE || group == Group.QUEUE_IDLE) {
+      return List.of(); // PostgreSQL has many processes, whose time is unknown.
+    }
     return switch (group.unit) {
       // The round of a busy lock cancels its longest waits, which would distort these columns.
       case RATE -> group.isBusy() ? List.of() : List.of(MEDIAN, SLOW, CPU);

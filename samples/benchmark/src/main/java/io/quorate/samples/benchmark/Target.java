@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * A result that Quorate should reach.
@@ -18,25 +19,36 @@ record Target(String workload, List<Side> rivals, double goal) {
 
   private static final List<Side> BOTH = List.of(Side.CURATOR, Side.ETCD);
   private static final List<Side> REDISSON = List.of(Side.REDISSON);
+  private static final List<Side> QUEUES = List.of(Side.RABBITMQ, Side.DB_SCHEDULER, Side.CURATOR);
   private static final List<Side> KAZOO = List.of(Side.KAZOO);
   private static final List<Side> ZOOKEEPER = List.of(Side.ZOOKEEPER);
+
+  private static final Set<Workload.Group> LONG =
+      Set.of(
+          Workload.Group.ORDERS,
+          Workload.Group.QUEUE,
+          Workload.Group.QUEUE_IDLE,
+          Workload.Group.FLEET,
+          Workload.Group.ASK,
+          Workload.Group.RESTART);
 
   private static final List<Target> ALL =
       List.of(
           new Target("lock-follower", BOTH, 1.5),
           new Target("lock-cold", BOTH, 1.3),
-          new Target("lock-paced", BOTH, NO_WORSE),
+          new Target("lock-paced", BOTH, 1),
           new Target("lock-leader", BOTH, 1.05),
           new Target("lock-new", BOTH, 1.5),
-          new Target("hand-over", BOTH, 1.3),
+          new Target("hand-over", BOTH, 1.5),
           new Target("hand-over-cold", BOTH, NO_WORSE),
-          new Target("notify", BOTH, 1.4),
+          new Target("notify", BOTH, 1.5),
           new Target("lock-cached", List.of(Side.CURATOR), 100),
           new Target("lock-192", REDISSON, 1.5),
           new Target("lock-960", REDISSON, 4),
           new Target("lock-work", REDISSON, NO_WORSE),
           new Target("lock-wait", REDISSON, NO_WORSE),
           new Target("lock-six", List.of(Side.CURATOR), 1.2),
+          new Target("lock-orders", REDISSON, 1),
           new Target("permits", List.of(Side.CURATOR), 5),
           new Target("python-32", KAZOO, 2),
           new Target("python-new", KAZOO, 1.5),
@@ -45,6 +57,9 @@ record Target(String workload, List<Side> rivals, double goal) {
           new Target("fleet-load-500", BOTH, 1),
           new Target("fleet-register-2000", BOTH, 1),
           new Target("fleet-load-2000", BOTH, 1),
+          new Target("queue-batches", QUEUES, 2),
+          new Target("queue-singles", QUEUES, 1.5),
+          new Target("queue-idle", QUEUES, 1),
           new Target("ask-250", List.of(), 2),
           new Target("ask-500", List.of(), 2),
           new Target("ask-1000", List.of(), 2),
@@ -54,11 +69,11 @@ record Target(String workload, List<Side> rivals, double goal) {
           new Target("leader-freeze", List.of(), 2),
           new Target("reads-16x32", ZOOKEEPER, NO_WORSE),
           new Target("heap", ZOOKEEPER, NO_WORSE),
-          new Target("kill-all", ZOOKEEPER, NO_WORSE));
+          new Target("kill-all", ZOOKEEPER, 1.5));
 
   /**
    * Returns the workloads that have a target. The short form needs a number as the goal, and has no
-   * time for a fleet.
+   * time for a long warm-up or restart.
    */
   static List<Workload> workloads(boolean shortForm) {
     List<String> ids =
@@ -68,7 +83,7 @@ record Target(String workload, List<Side> rivals, double goal) {
             .toList();
     return Workload.ALL.stream()
         .filter(each -> ids.contains(each.id))
-        .filter(each -> !shortForm || !each.group.isFleet())
+        .filter(each -> !shortForm || !LONG.contains(each.group))
         .toList();
   }
 

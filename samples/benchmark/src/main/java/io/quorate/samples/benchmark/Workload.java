@@ -111,6 +111,22 @@ final class Workload {
         Side.ZOOKEEPER_ON_QUORATE,
         Side.QUORATE),
     RECIPES("Recipes", Unit.RATE, Side.CURATOR, Side.QUORATE),
+    SHARED("Counters, barriers, groups and caches", Unit.RATE, Side.CURATOR, Side.QUORATE),
+    QUEUE(
+        "Items of a work queue",
+        Unit.RATE,
+        Side.RABBITMQ,
+        Side.DB_SCHEDULER,
+        Side.CURATOR,
+        Side.QUORATE),
+    QUEUE_IDLE(
+        "An idle work queue",
+        Unit.LATENCY,
+        Side.RABBITMQ,
+        Side.DB_SCHEDULER,
+        Side.CURATOR,
+        Side.QUORATE),
+    BACKLOG("A work queue with a backlog", Unit.RATE, Side.QUORATE_EMPTY, Side.QUORATE),
     FLEET("A fleet with 50 callers", Unit.DURATION, Side.CURATOR, Side.ETCD, Side.QUORATE),
     ASK("Asking the readers before a release", Unit.DURATION, Side.QUORATE),
     /** Runs late, because its znodes stay in the servers. */
@@ -139,14 +155,18 @@ final class Workload {
 
     /** Whether the servers have a {@link Network} between them. */
     boolean isDelayed() {
-      return unit == Unit.LATENCY
+      return (unit == Unit.LATENCY && this != QUEUE_IDLE)
           || isBusy()
           || List.of(CACHED, ORDERS, PERMITS, PYTHON).contains(this);
     }
 
-    /** Whether the group needs its own processes, because its many clients stay connected. */
-    boolean isFleet() {
-      return this == FLEET || this == ASK;
+    /** Names the processes that the group shares. Many clients or znodes stay in some of them. */
+    String processes() {
+      return switch (this) {
+        case QUEUE, QUEUE_IDLE -> "queue";
+        case SHARED, BACKLOG, FLEET, ASK -> name().toLowerCase(Locale.ROOT);
+        default -> isDelayed() ? "network" : hasSickDisks() ? "disks" : "loopback";
+      };
     }
 
     /** Whether the workloads are {@link DiskWorkloads}. */
@@ -183,6 +203,8 @@ final class Workload {
               FleetWorkloads.all(),
               AskWorkloads.all(),
               JobWorkloads.all(),
+              SharedWorkloads.all(),
+              QueueWorkloads.all(),
               RecipeWorkloads.all())
           .flatMap(Collection::stream)
           .sorted(Comparator.comparing((Workload each) -> each.group))

@@ -1,5 +1,5 @@
 /**
- * Quorate beside ZooKeeper and Curator, in one run: {@code samples/bin/dev benchmark}.
+ * Quorate beside its rivals, in one run: {@code samples/bin/dev benchmark}.
  *
  * <p>{@link io.quorate.samples.benchmark.BenchmarkMain} runs the {@linkplain
  * io.quorate.samples.benchmark.Side sides} in turn. Each side has its own client process, whose

@@ -282,6 +282,21 @@ class BenchmarkTest {
   }
 
   @Test
+  @Tag("long")
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void queuesAndSharedRecipes_runOnAllSides(@TempDir Path directory) throws Exception {
+    String workloads =
+        "counter-1 value-1 ids-1 barrier-100 double-barrier-1 group-100 near-cache-1 downgrade-1"
+            + " queue-batches queue-singles queue-idle queue-backlog";
+    assertThat(run(directory, workloads))
+        .containsSubsequence(
+            "downgrade",
+            "|  | Quorate | Curator | RabbitMQ | db-scheduler |",
+            "idle handler",
+            "bytes per item");
+  }
+
+  @Test
   void allSidesOfAFleet_storeTheJsonOfQuorate() {
     Instance instance = Instance.at("10.0.0.1", FleetWorkloads.PORT);
     assertThat(FleetWorkloads.json("pay", instance.host()))
