@@ -15,11 +15,16 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.security.Security;
+import java.util.List;
+import java.util.Locale;
 import org.jline.terminal.spi.SystemStream;
 import org.jline.terminal.spi.TerminalProvider;
 
 /** The main class of the distribution's {@code bin/quorate}. */
 public final class QuorateMain {
+  private static final List<String> LOG_LEVELS =
+      List.of("OFF", "ERROR", "WARN", "INFO", "DEBUG", "TRACE");
+
   private QuorateMain() {}
 
   public static void main(String[] args) {
@@ -29,6 +34,7 @@ public final class QuorateMain {
     StandardOutput stdout = new StandardOutput();
     PrintStream out = utf8(stdout);
     PrintStream err = utf8(new FileOutputStream(FileDescriptor.err));
+    checkLogLevel(err);
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> onUncaught(thread, failure, err));
     StopSignal stop = new StopSignal();
@@ -74,10 +80,23 @@ public final class QuorateMain {
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
   }
 
+  private static String logLevel() {
+    return System.getenv().getOrDefault("QUORATE_LOG", "").strip();
+  }
+
+  /** Logback would take an unknown level for DEBUG. */
+  private static void checkLogLevel(PrintStream err) {
+    String level = logLevel();
+    if (!level.isEmpty() && !LOG_LEVELS.contains(level.toUpperCase(Locale.ROOT))) {
+      err.println("quorate: QUORATE_LOG: expected one of " + LOG_LEVELS + ", found " + level);
+      System.exit(ExitCodes.CONFIG);
+    }
+  }
+
   /** SLF4J reads these properties when it creates the first logger. */
   private static void chooseLogging(Traits command) {
     boolean runsServers = command.group() == Traits.Group.SERVERS && command.logs();
-    if (!runsServers && System.getenv().getOrDefault("QUORATE_LOG", "").isEmpty()) {
+    if (!runsServers && logLevel().isEmpty()) {
       Class<?> provider = command.logs() ? LateLogging.class : NoLogging.class;
       System.setProperty("slf4j.provider", provider.getName());
       System.setProperty("slf4j.internal.verbosity", "WARN");

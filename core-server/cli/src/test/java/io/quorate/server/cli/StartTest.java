@@ -53,7 +53,7 @@ class StartTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"get,'',false", "get,DEBUG,true", "watch,'',true"})
+  @CsvSource({"get,'',false", "get,debug,true", "watch,'',true"})
   void tool_logsIfItKeepsRunningOrTheUserAsks(String command, String level, boolean logs)
       throws IOException {
     String output =
@@ -65,5 +65,14 @@ class StartTest {
             "/a");
 
     assertThat(output.contains(" ch.qos.logback.")).isEqualTo(logs);
+  }
+
+  @Test
+  void unknownLogLevel_isRefusedBeforeLogbackLoads() throws IOException {
+    String output = classesOf(Map.of("QUORATE_LOG", "WARNING"), "server", "--check-config");
+
+    assertThat(output.lines())
+        .anyMatch(line -> line.matches("quorate: QUORATE_LOG: expected .*, found WARNING"))
+        .noneMatch(line -> line.contains(" ch.qos.logback."));
   }
 }
