@@ -109,6 +109,7 @@ class LauncherTest {
   void toolsThatHoldATree_keepTheOptimizingCompiler() throws Exception {
     assertThat(run(Map.of(), "get", "/a")).contains("-XX:TieredStopAtLevel=1");
     assertThat(run(Map.of(), "restore", "a")).doesNotContain("-XX:TieredStopAtLevel=1");
+    assertThat(run(Map.of(), "locks")).doesNotContain("-XX:TieredStopAtLevel=1");
   }
 
   @Test
